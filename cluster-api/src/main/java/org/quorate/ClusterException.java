@@ -140,6 +140,8 @@ public class ClusterException extends RuntimeException {
         STORE_FULL(false),
         /** It is unknown whether a change of the store was made; see {@link UnknownOutcomeException}. */
         OUTCOME_UNKNOWN(false),
+        /** A lease has ended. A transaction that required it has changed nothing. */
+        LEASE_LOST(false),
         /** A member could not answer a request; the message is its own. */
         REQUEST_FAILED(false),
         /** The node is not a member of the group. */

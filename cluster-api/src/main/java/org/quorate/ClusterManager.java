@@ -135,6 +135,34 @@ public interface ClusterManager extends AutoCloseable {
      */
     ClusterStore store();
 
+    /** Returns the locks of the cluster. */
+    LockService locks();
+
+    /** Returns a new participant of the election {@code name}, with {@link LockOptions#DEFAULT}. */
+    default LeaderElection election(String name) {
+        return election(name, LockOptions.DEFAULT);
+    }
+
+    /** Returns a new participant of the election {@code name}. It observes until it campaigns. */
+    LeaderElection election(String name, LockOptions options);
+
+    /** Offers to run a service with {@link SingletonOptions#DEFAULT}. */
+    default SingletonService singleton(String name, SingletonTask task) {
+        return singleton(name, SingletonOptions.DEFAULT, task);
+    }
+
+    /**
+     * Offers to run the service {@code name}. It runs on one of the nodes that offer it, and moves when that node is
+     * lost. It first starts when all listed nodes have offered it, or ten seconds after the first offer. A cluster has
+     * at most 1000 services.
+     *
+     * @throws IllegalArgumentException if the name is invalid; see {@link LockService}
+     */
+    SingletonService singleton(String name, SingletonOptions options, SingletonTask task);
+
+    /** Returns the operations on all singletons: status, moves, maintenance and freeze. */
+    ServiceAdmin services();
+
     /**
      * Returns a consistent snapshot. Fails with {@link ClusterException.Code#QUEUE_FULL} if 4096 callers are waiting.
      */
@@ -248,6 +276,23 @@ public interface ClusterManager extends AutoCloseable {
          * on it must not wait for the node.
          */
         Builder callbackExecutor(Executor executor);
+
+        /**
+         * Sets how long this node's leases last without renewal, up to one day. The others wait 5 % longer before they
+         * take its locks over. Default: 3.5 token timeouts and one second, and more with a quorum device. Requests are
+         * rejected if the time does not cover the failure of another node and {@link LockOptions#stopTime}.
+         */
+        Builder leaseTime(Duration time);
+
+        /**
+         * Sets the watchdog for {@link LockOptions.LastResort#WATCHDOG}. It is open only while such a lease is held.
+         * Default: {@code /run/watchdog-mux.sock} of Proxmox VE with 70 seconds if it exists, otherwise
+         * {@code /dev/watchdog} with the timeout that Linux reports.
+         *
+         * @param device a Linux watchdog device, or a socket of watchdog-mux whose name ends in {@code .sock}
+         * @param timeout the time from the last write to the reset, as the device is configured; one second to one day
+         */
+        Builder watchdog(Path device, Duration timeout);
 
         /** Sets the transport instead of the one that the configuration names. */
         Builder transport(LinkTransport transport);

@@ -29,6 +29,7 @@ public final class Transaction {
     public static final int MAX_STEPS = 4096;
 
     private static final int STEP_BYTES = 16;
+    private static final int HELD_BYTES = 40;
     private static final Transaction EMPTY = new Transaction(List.of(), 0);
 
     private final List<Step> steps;
@@ -56,6 +57,16 @@ public final class Transaction {
     /** Requires that there is no entry at {@code path}. */
     public Transaction ifAbsent(String path) {
         return with(new IfAbsent(StorePath.entry(path)), utf8(path).length);
+    }
+
+    /** Requires that {@code lease} still holds its lock; otherwise fails with {@code LEASE_LOST}. */
+    public Transaction ifHeld(Lease lease) {
+        return ifHeld(lease.fencingToken());
+    }
+
+    /** Requires that the lease with this {@link Lease#fencingToken}, of any node, still holds its lock. */
+    public Transaction ifHeld(long fencingToken) {
+        return with(new IfHeld(fencingToken), HELD_BYTES);
     }
 
     /** Creates or replaces the value at {@code path}, and creates missing directories. Copies the value. */
@@ -136,6 +147,13 @@ public final class Transaction {
      * @param path where no entry may be
      */
     public record IfAbsent(String path) implements Step {}
+
+    /**
+     * See {@link Transaction#ifHeld(long)}.
+     *
+     * @param fencingToken of the lease
+     */
+    public record IfHeld(long fencingToken) implements Step {}
 
     /** See {@link Transaction#put(String, byte[])}. */
     public static final class Put implements Step {

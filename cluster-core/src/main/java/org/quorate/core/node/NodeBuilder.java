@@ -29,6 +29,7 @@ import org.quorate.NodeSetup;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
 import org.quorate.core.node.StoppedNode.Ready;
 import org.quorate.core.runtime.EmbeddedClusterManager;
@@ -60,6 +61,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable Executor callbackExecutor;
     private @Nullable LinkTransport transport;
     private @Nullable QuorumProvider quorumProvider;
+    private LeaseSettings leases = LeaseSettings.DEFAULT;
 
     private NodeBuilder(LocalHost host, Clock clock) {
         this.host = host;
@@ -149,6 +151,18 @@ public final class NodeBuilder implements ClusterManager.Builder {
     @Override
     public NodeBuilder callbackExecutor(Executor executor) {
         this.callbackExecutor = executor;
+        return this;
+    }
+
+    @Override
+    public NodeBuilder leaseTime(Duration time) {
+        leases = leases.withLeaseTime(time);
+        return this;
+    }
+
+    @Override
+    public NodeBuilder watchdog(Path device, Duration timeout) {
+        leases = leases.withWatchdog(device, timeout);
         return this;
     }
 

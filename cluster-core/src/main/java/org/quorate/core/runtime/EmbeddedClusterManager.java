@@ -26,6 +26,9 @@ import org.quorate.ClusterStatus;
 import org.quorate.ClusterStore;
 import org.quorate.Group;
 import org.quorate.GroupListener;
+import org.quorate.LeaderElection;
+import org.quorate.LockOptions;
+import org.quorate.LockService;
 import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
@@ -34,6 +37,10 @@ import org.quorate.Registration;
 import org.quorate.ReloadReport;
 import org.quorate.RequestGroup;
 import org.quorate.RequestHandler;
+import org.quorate.ServiceAdmin;
+import org.quorate.SingletonOptions;
+import org.quorate.SingletonService;
+import org.quorate.SingletonTask;
 import org.quorate.View;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.protocol.NodeInput;
@@ -88,6 +95,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
     private volatile @Nullable Thread lifecycleThread;
     private volatile Administration administration = Administration.NONE;
     private volatile @Nullable NodeStore nodeStore;
+    private volatile @Nullable NodeLeases leases;
 
     /** Creates a node without starting it. */
     public static EmbeddedClusterManager of(NodeSettings settings, Clock clock) {
@@ -152,6 +160,37 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
     /** Sets the replicated store. Call this before {@link #start}. */
     public void attach(NodeStore ownStore) {
         nodeStore = ownStore;
+    }
+
+    /** Sets the locks and services. Call this before {@link #start}. */
+    public void attach(NodeLeases ownLeases) {
+        leases = ownLeases;
+    }
+
+    private NodeLeases leases() {
+        NodeLeases present = leases;
+        if (present == null) throw new ClusterException(Code.REFUSED, "this node has no locks");
+        return present;
+    }
+
+    @Override
+    public LockService locks() {
+        return leases().locks();
+    }
+
+    @Override
+    public LeaderElection election(String name, LockOptions options) {
+        return leases().election(name, options);
+    }
+
+    @Override
+    public SingletonService singleton(String name, SingletonOptions options, SingletonTask task) {
+        return leases().singleton(name, options, task);
+    }
+
+    @Override
+    public ServiceAdmin services() {
+        return leases().services();
     }
 
     @Override
@@ -416,6 +455,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
         own.put("effects.held", (long) parts.driver.heldEffects());
         own.putAll(administration.counters());
         if (nodeStore != null) own.putAll(nodeStore.counters());
+        if (leases != null) own.putAll(leases.counters());
         ClusterStatus status = statusTracker.snapshot(
                 parts.engine.quorum().get(),
                 parts.session.peers(),
@@ -555,6 +595,8 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
     }
 
     private void closeServices() {
+        NodeLeases held = leases;
+        if (held != null) closeEach(held::close);
         NodeStore present = nodeStore;
         closeEach(administration::close);
         if (present != null) closeEach(present::close);

@@ -1,0 +1,11 @@
+package org.quorate;
+
+/** The work of a leader; see {@link LeaderElection#campaign}. */
+@FunctionalInterface
+public interface LeaderTask {
+    /**
+     * Leads for one term, on a thread of its own that is interrupted when the leader has to stop. <b>The term ends
+     * when this method returns</b> or throws; if it does so unasked, the node stands again after one second.
+     */
+    void lead(Lease lease) throws Exception;
+}

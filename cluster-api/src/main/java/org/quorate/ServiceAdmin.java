@@ -1,0 +1,40 @@
+package org.quorate;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Operations on the singletons of the whole cluster, from any node. Nodes are given by name. Changes fail like those
+ * of the {@link ClusterStore}, and with {@link ClusterException.Code#NOT_FOUND} for an unknown service or node.
+ * Thread-safe.
+ */
+public interface ServiceAdmin {
+    /** Returns all services as this node knows them. */
+    CompletableFuture<ServiceStatus> status();
+
+    /**
+     * Moves a service and those that run together with it. Each one stops before it starts on {@code node}. Completes
+     * when the service runs there. Fails with {@link ClusterException.Code#REFUSED} if it cannot run there, and with
+     * {@link ClusterException.Code#TIMEOUT} if the move is still under way after one minute.
+     */
+    CompletableFuture<Void> move(String service, String node);
+
+    /** Forgets on which nodes a service has failed, so that they are tried again. */
+    CompletableFuture<Void> reset(String service);
+
+    /**
+     * Begins or ends the maintenance of a node, which also lasts across restarts. The node gets no services, and those
+     * that it has move away as soon as another node can run them. Does not wait for the moves.
+     */
+    CompletableFuture<Void> setMaintenance(String node, boolean on);
+
+    /**
+     * Makes all leases last {@code time}, one second to one day, for work on the network. A node that is cut off keeps
+     * its locks and services that long, and those of a dead node wait that long. {@link LockOptions.Takeover#AT_ONCE}
+     * is not affected. Ends by itself after {@code time}. Completes when all connected nodes use the longer lease.
+     */
+    CompletableFuture<Void> freeze(Duration time);
+
+    /** Ends a {@link #freeze}. A node that is away keeps its long lease until it returns. */
+    CompletableFuture<Void> thaw();
+}

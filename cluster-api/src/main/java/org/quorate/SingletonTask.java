@@ -1,0 +1,17 @@
+package org.quorate;
+
+/** A service that runs on one node at a time; see {@link ClusterManager#singleton}. */
+@FunctionalInterface
+public interface SingletonTask {
+    /**
+     * Starts the service and returns what stops it, within {@link LockOptions#stopTime}. Both run on a thread of the
+     * service and may wait. A start is interrupted if the service has to stop meanwhile. An exception of the start
+     * counts as a failure; see {@link SingletonOptions#restarts(int)}.
+     */
+    AutoCloseable start(Lease lease) throws Exception;
+
+    /** Called every second while the service runs. Three false, failed or late answers in a row are a failure. */
+    default boolean isHealthy() {
+        return true;
+    }
+}

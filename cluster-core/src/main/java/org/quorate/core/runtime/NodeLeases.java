@@ -1,0 +1,28 @@
+package org.quorate.core.runtime;
+
+import java.util.Map;
+import org.quorate.LeaderElection;
+import org.quorate.LockOptions;
+import org.quorate.LockService;
+import org.quorate.ServiceAdmin;
+import org.quorate.SingletonOptions;
+import org.quorate.SingletonService;
+import org.quorate.SingletonTask;
+
+/** The locks, elections and singletons of a node, as {@link org.quorate.ClusterManager} offers them. Thread-safe. */
+public interface NodeLeases extends AutoCloseable {
+    LockService locks();
+
+    LeaderElection election(String name, LockOptions options);
+
+    SingletonService singleton(String name, SingletonOptions options, SingletonTask task);
+
+    ServiceAdmin services();
+
+    /** Returns the counters. On the event loop. */
+    Map<String, Long> counters();
+
+    /** Stops the holders and gives their locks back, before the store is closed. Blocks up to 2 s. Idempotent. */
+    @Override
+    void close();
+}
