@@ -85,6 +85,16 @@ public final class ClusterMetrics implements MeterBinder {
         gauge(registry, "quorate.store.bytes", "Values of the store in bytes", () -> count("store.bytes"));
         counter("quorate.store.changes", "Changes of the store by this node", "changes", "store.changes")
                 .register(registry);
+        gauge(registry, "quorate.leases.held", "Leases of this node", () -> count("leases.held"));
+        gauge(
+                registry,
+                "quorate.services.failed",
+                "Singletons that have failed on all nodes",
+                () -> count("services.failed"));
+        counter("quorate.leases.expired", "Leases that were not renewed in time", "leases", "leases.expired")
+                .register(registry);
+        counter("quorate.leases.late", "Holders that did not stop in time", "leases", "leases.stopped-late")
+                .register(registry);
         for (String direction : List.of("sent", "received")) {
             counter("quorate.messages", "Group messages", "messages", "groups." + direction + ".messages")
                     .tag("direction", direction)

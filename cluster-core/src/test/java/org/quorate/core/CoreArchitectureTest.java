@@ -40,6 +40,7 @@ class CoreArchitectureTest {
                             "join",
                             "reconfig",
                             "probe",
+                            "lease",
                             "store",
                             "runtime",
                             "files",
@@ -50,6 +51,7 @@ class CoreArchitectureTest {
             Map.entry("probe", Set.of("join", "files", "config", "pki", "json", "system")),
             Map.entry("join", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("reconfig", Set.of("files", "config", "pki", "json", "system")),
+            Map.entry("lease", Set.of("store", "runtime", "system")),
             Map.entry("store", Set.of("runtime", "files", "config", "system")),
             Map.entry("runtime", Set.of("protocol", "files", "config", "json", "system")),
             Map.entry("protocol", Set.of("config")),
@@ -63,7 +65,7 @@ class CoreArchitectureTest {
     private static final String PROBING_NODE = CORE + "runtime.ProbingNode";
 
     private static final String[] PURE = {
-        CORE + "protocol..", CORE + "config..", CORE + "store.replica..", CORE + "store.tree.."
+        CORE + "protocol..", CORE + "config..", CORE + "store.replica..", CORE + "store.tree..", CORE + "store.lease.."
     };
 
     /** Packages without circles between files. */
@@ -71,6 +73,7 @@ class CoreArchitectureTest {
             "node",
             "runtime",
             "store",
+            "lease",
             "reconfig",
             "join",
             "files",

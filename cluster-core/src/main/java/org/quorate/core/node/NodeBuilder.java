@@ -29,12 +29,12 @@ import org.quorate.NodeSetup;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.lease.LeaseService;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
 import org.quorate.core.node.StoppedNode.Ready;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeSettings;
-import org.quorate.core.store.StoreService;
 import org.quorate.core.system.OwnThread;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;
@@ -220,7 +220,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (quorumProvider != null) settings.quorumProvider(quorumProvider);
         EmbeddedClusterManager node = settings.build(complete -> EmbeddedClusterManager.of(complete, clock));
         node.administer(new FixedAdministration(node));
-        StoreService.attach(node, settings.self(), settings.dataDir(), clock);
+        LeaseService.attach(node, settings.self(), settings.dataDir(), clock, leases);
         boolean done = false;
         try {
             node.start();
@@ -281,6 +281,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 Optional.ofNullable(callbackExecutor),
                 Optional.ofNullable(transport),
                 Optional.ofNullable(quorumProvider),
+                leases,
                 host,
                 clock);
     }

@@ -25,6 +25,7 @@ import org.quorate.Transaction;
 import org.quorate.View;
 import org.quorate.core.reconfig.ChangeCluster;
 import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.store.tree.Tree;
 
 /** The cluster of a running node, for changes of its configuration. Thread-safe. */
 public final class NodeCluster implements ChangeCluster {
@@ -47,7 +48,11 @@ public final class NodeCluster implements ChangeCluster {
     @Override
     public void begin(RequestHandler member, Runnable changed) {
         group = node.joinRequestGroup(GROUP, member);
-        registrations.add(store.watch(ClusterStore.CLUSTER, change -> changed.run()));
+        registrations.add(store.watch(ClusterStore.CLUSTER, change -> {
+            if (change.isSnapshot()
+                    || !change.differences().stream()
+                            .allMatch(each -> each.path().startsWith(Tree.LEASES))) changed.run();
+        }));
         registrations.add(node.addListener(new ClusterListener() {
             @Override
             public void onView(View view) {

@@ -18,6 +18,7 @@ import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CreateOptions;
 import org.quorate.core.join.JoinOptions;
+import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;
@@ -35,6 +36,7 @@ import org.quorate.spi.QuorumProvider;
  * @param callbackExecutor for callbacks
  * @param transport instead of the configured one
  * @param quorumProvider instead of the configured one
+ * @param leases lease time and watchdog
  * @param host this host
  * @param clock of this host
  */
@@ -49,6 +51,7 @@ record NodeEnvironment(
         Optional<Executor> callbackExecutor,
         Optional<LinkTransport> transport,
         Optional<QuorumProvider> quorumProvider,
+        LeaseSettings leases,
         LocalHost host,
         Clock clock) {
     /** An address or host name and a TCP port; port 0 selects any free one. */

@@ -15,11 +15,11 @@ import org.quorate.ChangeReport;
 import org.quorate.ClusterAdmin;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.lease.LeaseService;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.Administration;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeState;
-import org.quorate.core.store.StoreService;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.ServiceLoop;
 import org.slf4j.Logger;
@@ -64,7 +64,8 @@ final class RunningNode implements Administration {
         EmbeddedClusterManager inner = node.build(environment);
         RunningNode running = new RunningNode(environment, node, inner);
         inner.administer(running);
-        StoreService.attach(inner, node.self(), Optional.of(environment.dataDir()), environment.clock());
+        LeaseService.attach(
+                inner, node.self(), Optional.of(environment.dataDir()), environment.clock(), environment.leases());
         boolean done = false;
         try {
             inner.start();

@@ -110,6 +110,14 @@ public sealed interface NodeEffect {
         }
     }
 
+    /** Reports when the token of the operational ring was accepted. */
+    record TokenAccepted(long atNanos) implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.tokenAccepted(atNanos);
+        }
+    }
+
     /**
      * Answers the {@code count} oldest {@link NodeInput.Barrier}s: since then, every member has been in this ring, and
      * what the members had delivered before has been delivered here.
@@ -318,6 +326,9 @@ public sealed interface NodeEffect {
 
         /** Does nothing for hosts without a replicated store. */
         default void orderEnded() {}
+
+        /** Does nothing for hosts without leases. */
+        default void tokenAccepted(long atNanos) {}
 
         /** Does nothing for hosts without a replicated store. */
         default void barriersReached(int count) {}

@@ -284,6 +284,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             out.add(new NodeEffect.SendToAll(send.packet()));
         } else if (effect instanceof RingEffect.Deliver delivery) {
             onFrame(delivery.message(), out);
+        } else if (effect instanceof RingEffect.TokenAccepted) {
+            out.add(new NodeEffect.TokenAccepted(nowNanos));
         } else if (effect instanceof RingEffect.Persist persist) {
             byte[] value = ByteBuffer.allocate(Long.BYTES)
                     .order(java.nio.ByteOrder.LITTLE_ENDIAN)

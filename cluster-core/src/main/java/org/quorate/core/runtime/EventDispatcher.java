@@ -157,7 +157,8 @@ final class EventDispatcher implements NodeEvents {
                 inNode,
                 this::backpressureChanged);
         this.groupChannel = new GroupChannel(loopQueue, callbacks, this::post);
-        this.groups = new LocalGroups(settings.self(), NodeAssembly.processId(), loopQueue, groupChannel);
+        this.groups =
+                new LocalGroups(settings.self(), settings.config(), NodeAssembly.processId(), loopQueue, groupChannel);
         boolean unused = statusTracker.setAttributes(settings.self(), settings.attributes());
         this.attributes = groups.attributes(settings.attributes(), this::attributesReceived);
         for (ClusterListener each : settings.listeners()) listeners.add(new Subscription(each, true));
@@ -319,6 +320,7 @@ final class EventDispatcher implements NodeEvents {
     @Override
     public void configurationApplied(ClusterConfig config) {
         statusTracker.configure(config);
+        groups.store().configure(config);
         updateMembers();
     }
 
@@ -390,6 +392,7 @@ final class EventDispatcher implements NodeEvents {
 
     @Override
     public void quorumChanged(QuorumState changed) {
+        groups.store().quorumChanged(changed);
         QuorumSnapshot newest = statusTracker.quorum(changed);
         boolean decided = decide(newest, view);
         updateMembers();
@@ -435,6 +438,11 @@ final class EventDispatcher implements NodeEvents {
     @Override
     public void orderEnded() {
         groups.store().orderEnded();
+    }
+
+    @Override
+    public void tokenAccepted(long atNanos) {
+        groups.store().tokenAccepted(atNanos);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Group;
@@ -74,13 +75,14 @@ final class LocalGroups {
     private final Traffic sent = new Traffic();
     private final Traffic received = new Traffic();
     private final Map<String, GroupHandle[]> byGroup = new HashMap<>(); // confined to the event loop
-    private final StoreGroup store = new StoreGroup(new StoreMember());
+    private final StoreGroup store;
 
-    LocalGroups(NodeId self, int processId, LoopQueue loopQueue, GroupChannel channel) {
+    LocalGroups(NodeId self, ClusterConfig config, int processId, LoopQueue loopQueue, GroupChannel channel) {
         this.self = self;
         this.processId = processId;
         this.loopQueue = loopQueue;
         this.channel = channel;
+        this.store = new StoreGroup(new StoreMember(), config);
     }
 
     /** Joins a group. */

@@ -424,6 +424,11 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     @Override
+    public void tokenAccepted(long atNanos) {
+        events.tokenAccepted(atNanos);
+    }
+
+    @Override
     public void barriersReached(int count) {
         events.barriersReached(count);
     }

@@ -22,6 +22,8 @@ interface NodeEvents {
 
     void orderEnded();
 
+    void tokenAccepted(long atNanos);
+
     void barriersReached(int count);
 
     void quorumChanged(QuorumState quorum);

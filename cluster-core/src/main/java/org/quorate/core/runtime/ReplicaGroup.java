@@ -1,6 +1,7 @@
 package org.quorate.core.runtime;
 
 import java.util.List;
+import org.quorate.ClusterConfig;
 import org.quorate.GroupMember;
 import org.quorate.SendResult;
 import org.quorate.spi.EventLoop;
@@ -36,6 +37,12 @@ public interface ReplicaGroup {
      */
     void barrier(Runnable reached);
 
+    /** Returns the configuration in force. Also before the node starts. */
+    ClusterConfig config();
+
+    /** Whether the node has quorum. When a view is reported, this is the decision for its ring. */
+    boolean isQuorate();
+
     /** Returns the event loop. An exception thrown by a task or an alarm stops the node. Any thread. */
     EventLoop loop();
 
@@ -46,6 +53,9 @@ public interface ReplicaGroup {
          * members may receive others.
          */
         void orderEnded();
+
+        /** The node has accepted the token. Between two calls in one ring, every other node has accepted it. */
+        default void tokenAccepted(long atNanos) {}
 
         /**
          * The group has these members. Called for each new ring, when its members are synchronised, and for each change

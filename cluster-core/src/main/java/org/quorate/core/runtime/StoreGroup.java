@@ -3,6 +3,7 @@ package org.quorate.core.runtime;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.Group;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
@@ -10,6 +11,7 @@ import org.quorate.SendResult;
 import org.quorate.core.protocol.RingView;
 import org.quorate.core.protocol.group.GroupService;
 import org.quorate.spi.EventLoop;
+import org.quorate.spi.QuorumState;
 
 /**
  * The {@link ReplicaGroup} of a node: derives the views of the group from the events of the node. It counts the changes
@@ -51,14 +53,27 @@ public final class StoreGroup implements ReplicaGroup {
     private List<GroupMember> members = List.of();
     private long ring;
     private long change;
+    private ClusterConfig config;
+    private boolean isQuorate;
     /** Whether the order of the ring holds, so that all members see the same changes. */
     private boolean ordered;
     /** Whether the listener has received a view. */
     private boolean joined;
 
     /** Creates a group that is closed. The caller passes the events of the node to it. */
-    public StoreGroup(Node node) {
+    public StoreGroup(Node node, ClusterConfig config) {
         this.node = node;
+        this.config = config;
+    }
+
+    @Override
+    public ClusterConfig config() {
+        return config;
+    }
+
+    @Override
+    public boolean isQuorate() {
+        return isQuorate;
     }
 
     @Override
@@ -102,6 +117,21 @@ public final class StoreGroup implements ReplicaGroup {
 
     // events of the node
 
+    /** This configuration is now in force. */
+    public void configure(ClusterConfig changed) {
+        config = changed;
+    }
+
+    /** The quorum decision has changed within a ring. */
+    public void quorumChanged(QuorumState quorum) {
+        isQuorate = quorum.isQuorate();
+    }
+
+    /** The token of the operational ring was accepted. */
+    public void tokenAccepted(long atNanos) {
+        if (joined && listener != null) listener.tokenAccepted(atNanos);
+    }
+
     /** The agreed order of the ring has ended. */
     public void orderEnded() {
         boolean first = ordered;
@@ -113,6 +143,7 @@ public final class StoreGroup implements ReplicaGroup {
     public void viewInstalled(RingView view) {
         ring = view.ringId().sequence();
         change = 0;
+        isQuorate = view.quorum().isQuorate();
         ordered = true;
         report();
     }

@@ -3,6 +3,7 @@ package org.quorate.core.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class LocalReplica {
     private final Watches watches;
     private final StoreRequests requests;
     private final FlightLog flight;
+    private final LeaseDriver leases;
     /** Null before the start, and while the replica is replaced. */
     private @Nullable Running running;
     /** What to do when the replica has been replaced. */
@@ -61,6 +63,7 @@ final class LocalReplica {
             TreeHistory history,
             Watches watches,
             StoreRequests requests,
+            LeaseDriver leases,
             FlightLog flight) {
         this.self = self;
         this.group = group;
@@ -69,6 +72,7 @@ final class LocalReplica {
         this.watches = watches;
         this.requests = requests;
         this.flight = flight;
+        this.leases = leases;
     }
 
     /** Starts with the data that readers already see. */
@@ -88,9 +92,9 @@ final class LocalReplica {
     }
 
     private void begin(Content content, boolean isVisible) {
-        ReplicatedTree data = new ReplicatedTree(content.tree(), isVisible, history, watches, requests);
+        ReplicatedTree data = new ReplicatedTree(content.tree(), isVisible, history, watches, requests, leases);
         ReplicaEngine engine = new ReplicaEngine(self, content.state(), data);
-        running = new Running(engine, new ReplicaDriver(group, engine, new Host(data)));
+        running = new Running(engine, new ReplicaDriver(group, engine, leases, new Host(data)));
         if (configuration != null) accept(configuration);
         if (quorum != null) accept(quorum);
     }
@@ -100,7 +104,8 @@ final class LocalReplica {
         if (input instanceof ReplicaInput.Configured newest) configuration = newest;
         if (input instanceof ReplicaInput.Quorate newest) quorum = newest;
         if (running != null) running.driver.accept(input);
-        else if (input instanceof ReplicaInput.Submit change) requests.failed(change.ticket(), Failure.READ_ONLY);
+        else if (input instanceof ReplicaInput.Submit change && !leases.decided(change.ticket(), Optional.empty()))
+            requests.failed(change.ticket(), Failure.READ_ONLY);
         else if (input instanceof ReplicaInput.Read read) requests.failed(read.ticket(), Failure.READ_ONLY);
     }
 

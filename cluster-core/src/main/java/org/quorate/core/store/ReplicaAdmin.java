@@ -18,6 +18,7 @@ import org.quorate.core.runtime.PendingRequests;
 import org.quorate.core.store.db.TreeFile;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeEdit;
 import org.quorate.core.system.OwnThread;
 import org.quorate.spi.EventLoop;
 
@@ -134,7 +135,7 @@ final class ReplicaAdmin implements StoreAdmin {
     public CompletableFuture<StoreSnapshot> exportTo(Path file) {
         return copy(() -> {
             if (Files.exists(file)) throw new FileAlreadyExistsException(file.toString());
-            Tree newest = history.newest();
+            Tree newest = TreeEdit.withoutLeases(history.newest());
             TreeFile.write(file, newest, directory);
             return newest;
         });

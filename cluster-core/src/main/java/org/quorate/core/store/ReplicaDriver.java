@@ -2,10 +2,12 @@ package org.quorate.core.store;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
 import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.store.lease.LeaseInput;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.replica.ReplicaEffect;
 import org.quorate.core.store.replica.ReplicaEngine;
@@ -47,6 +49,7 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
     private final ReplicaGroup group;
     private final ReplicaEngine engine;
     private final Host host;
+    private final LeaseDriver leases;
     private final EventLoop.Alarm alarm;
     private final ArrayDeque<ReplicaEffect> effects = new ArrayDeque<>();
     /** Messages that wait for room. The engine limits their number. */
@@ -56,12 +59,17 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
     private boolean isClosed;
 
     /** Creates a driver and joins the group. */
-    ReplicaDriver(ReplicaGroup group, ReplicaEngine engine, Host host) {
+    ReplicaDriver(ReplicaGroup group, ReplicaEngine engine, LeaseDriver leases, Host host) {
+        this.leases = leases;
         this.group = group;
         this.engine = engine;
         this.host = host;
         this.alarm = group.loop().newAlarm(this::wake);
-        group.open(this);
+        join();
+    }
+
+    private void join() {
+        leases.note(new LeaseInput.Joined(group.open(this), engine.replicaId()));
     }
 
     void accept(ReplicaInput input) {
@@ -80,6 +88,7 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
         for (ReplicaEffect effect; !isClosed && (effect = effects.poll()) != null; ) perform(effect);
         if (isClosed) return;
         alarm.setAt(engine.deadlineNanos());
+        leases.settle(engine.isServing());
         if (engine.isServing() == isServing) return;
         isServing = !isServing;
         if (isServing) host.serving();
@@ -91,14 +100,18 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
         else if (effect instanceof ReplicaEffect.Write write)
             host.write(write.change(), () -> accept(new ReplicaInput.Written()));
         else if (effect instanceof ReplicaEffect.UpToDate read) host.readable(read.ticket());
-        else if (effect instanceof ReplicaEffect.Failed failed) host.failed(failed.ticket(), failed.failure());
+        else if (effect instanceof ReplicaEffect.Failed failed) fail(failed);
         else if (effect instanceof ReplicaEffect.Barrier barrier)
             group.barrier(() -> accept(new ReplicaInput.BarrierReached(barrier.ticket())));
         else if (effect instanceof ReplicaEffect.LeaveGroup) leave();
-        else if (effect instanceof ReplicaEffect.JoinGroup) group.open(this);
+        else if (effect instanceof ReplicaEffect.JoinGroup) join();
         else if (effect instanceof ReplicaEffect.StartOver) host.startOver();
         else if (effect instanceof ReplicaEffect.Retired retired) host.retired(retired.node());
         else if (effect instanceof ReplicaEffect.Note note) log(note);
+    }
+
+    private void fail(ReplicaEffect.Failed failed) {
+        if (!leases.decided(failed.ticket(), Optional.empty())) host.failed(failed.ticket(), failed.failure());
     }
 
     private static void log(ReplicaEffect.Note note) {
@@ -122,6 +135,7 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
     }
 
     private void leave() {
+        leases.note(new LeaseInput.Left());
         group.close();
         unsent.clear();
     }
@@ -132,18 +146,28 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
         isClosed = true;
         alarm.setAt(Long.MAX_VALUE);
         leave();
+        leases.abandon();
+    }
+
+    @Override
+    public void tokenAccepted(long atNanos) {
+        leases.note(new LeaseInput.Token(atNanos));
+        leases.settle(engine.isServing());
     }
 
     @Override
     public void orderEnded() {
         unsent.clear(); // members of the next view would ignore them
+        leases.note(new LeaseInput.OrderEnded());
         accept(new ReplicaInput.OrderEnded());
     }
 
     @Override
     public void view(long ring, long change, List<GroupMember> members) {
         unsent.clear();
-        accept(new ReplicaInput.View(new ViewId(ring, change), members));
+        ViewId id = new ViewId(ring, change);
+        leases.note(new LeaseInput.View(id, members));
+        accept(new ReplicaInput.View(id, members));
     }
 
     @Override

@@ -4,6 +4,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
+import org.quorate.core.store.lease.LeaseChange;
+import org.quorate.core.store.lease.LeaseCodec;
+import org.quorate.core.store.lease.LeaseCommand;
+import org.quorate.core.store.lease.LeaseInput;
+import org.quorate.core.store.lease.LeaseTable;
 import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.replica.StateMachine;
 import org.quorate.core.store.tree.Outcome;
@@ -22,6 +27,8 @@ final class ReplicatedTree implements StateMachine {
     private final TreeHistory history;
     private final Watches watches;
     private final StoreRequests requests;
+    private final LeaseDriver leases;
+    private LeaseTable table;
     private Tree tree;
     private boolean isVisible;
 
@@ -30,11 +37,19 @@ final class ReplicatedTree implements StateMachine {
      *
      * @param isVisible false if readers keep what the history has until {@link #show}
      */
-    ReplicatedTree(Tree tree, boolean isVisible, TreeHistory history, Watches watches, StoreRequests requests) {
+    ReplicatedTree(
+            Tree tree,
+            boolean isVisible,
+            TreeHistory history,
+            Watches watches,
+            StoreRequests requests,
+            LeaseDriver leases) {
         this.tree = tree;
         this.history = history;
         this.watches = watches;
         this.requests = requests;
+        this.leases = leases;
+        table = leases.load(tree);
         if (isVisible) show();
     }
 
@@ -58,13 +73,39 @@ final class ReplicatedTree implements StateMachine {
 
     @Override
     public void apply(long position, LogEntry entry, long ticket) {
-        if (!(entry instanceof LogEntry.Request request)) return;
+        if (entry instanceof LogEntry.Epoch epoch) {
+            table.begin(epoch.epoch(), epoch.members());
+            storeLeases(0, 0);
+        } else if (entry instanceof LogEntry.Request request) {
+            Optional<LeaseCommand> command = LeaseCodec.decode(request.command());
+            if (command.isPresent()) changeLeases(position, request, command.get(), ticket);
+            else changeTree(request, ticket);
+        }
+    }
+
+    private void changeLeases(long position, LogEntry.Request request, LeaseCommand command, long ticket) {
+        Optional<Outcome.Refused> refusal = table.apply(position, request.timeMillis(), command);
+        storeLeases(request.timeMillis(), request.writer().value());
+        if (leases.decided(ticket, refusal)) return;
+        refusal.ifPresentOrElse(why -> requests.refused(ticket, why), () -> requests.done(ticket, tree));
+    }
+
+    private void storeLeases(long timeMillis, int writer) {
+        LeaseChange change = table.takeChange();
+        if (change.entries().isEmpty()) return;
+        int bytes = 0;
+        for (Optional<byte[]> each : change.entries().values()) if (each.isPresent()) bytes += each.get().length;
+        replace(TreeEdit.withLeases(tree, change.entries(), timeMillis, writer), bytes);
+        leases.note(new LeaseInput.Changed(change));
+    }
+
+    private void changeTree(LogEntry.Request request, long ticket) {
         Outcome outcome = outcome(request);
         if (outcome instanceof Outcome.Applied applied) {
             replace(applied.tree(), request.command().length);
             requests.done(ticket, tree);
         } else if (outcome instanceof Outcome.Refused refused) {
-            requests.refused(ticket, refused);
+            if (!leases.decided(ticket, Optional.of(refused))) requests.refused(ticket, refused);
         }
     }
 
@@ -113,6 +154,7 @@ final class ReplicatedTree implements StateMachine {
                 Optional<Tree> received = reader.finish();
                 received.ifPresent(complete -> {
                     tree = complete;
+                    table = leases.load(complete);
                     restart();
                 });
                 return received.isPresent();

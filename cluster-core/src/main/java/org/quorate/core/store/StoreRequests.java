@@ -56,7 +56,11 @@ final class StoreRequests {
 
     /** Sends a transaction; see {@link org.quorate.ClusterStore#commit}. */
     CompletableFuture<Commit> commit(TreeCommand change, Duration timeout) {
-        byte[] command = TreeCommandCodec.encode(change);
+        return commit(TreeCommandCodec.encode(change), timeout);
+    }
+
+    /** Sends an encoded command. */
+    CompletableFuture<Commit> commit(byte[] command, Duration timeout) {
         CompletableFuture<Tree> reply = new CompletableFuture<>();
         if (waitingBytes.addAndGet(command.length) > MAX_WAITING_BYTES)
             reply.completeExceptionally(new ClusterException(

@@ -2,9 +2,11 @@ package org.quorate.core.store;
 
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -18,6 +20,9 @@ import org.quorate.core.runtime.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.runtime.jfr.FlightLogs;
 import org.quorate.core.store.ReplicaStorage.Content;
+import org.quorate.core.store.lease.LeaseCodec;
+import org.quorate.core.store.lease.LeaseCommand;
+import org.quorate.core.store.lease.LeaseEngine;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
 
@@ -35,11 +40,17 @@ public final class StoreService implements NodeStore {
     private final TreeHistory history = new TreeHistory(Tree.EMPTY);
     private final Watches watches;
     private final StoreRequests requests;
+    private final LeaseDriver leases;
     private final LocalReplica replica;
     private final ReplicaAdmin admin;
 
     private StoreService(
-            EmbeddedClusterManager node, NodeId self, ReplicaStorage storage, Path directory, Clock clock) {
+            EmbeddedClusterManager node,
+            NodeId self,
+            ReplicaStorage storage,
+            Path directory,
+            Clock clock,
+            Optional<Duration> leaseTime) {
         Callbacks callbacks = node.callbacks();
         this.node = node;
         this.self = self;
@@ -49,7 +60,9 @@ public final class StoreService implements NodeStore {
         disk = new StorageThread(self, storage, flight);
         watches = new Watches(history, callbacks);
         requests = new StoreRequests(this::submit, callbacks, clock, this::problem);
-        replica = new LocalReplica(self, group, disk, history, watches, requests, flight);
+        long session = UUID.randomUUID().getLeastSignificantBits(); // its variant bits are not 0
+        leases = new LeaseDriver(group, new LeaseEngine(self, session, group.config(), leaseTime), this::accept, clock);
+        replica = new LocalReplica(self, group, disk, history, watches, requests, leases, flight);
         admin = new ReplicaAdmin(group.loop(), replica, history, requests, callbacks, directory);
     }
 
@@ -57,11 +70,39 @@ public final class StoreService implements NodeStore {
      * Adds the store to {@code node}, which has not been started.
      *
      * @param dataDir the directory of the node; without one, the replica is lost when the node stops
+     * @param leaseTime empty for the default
      */
-    public static void attach(EmbeddedClusterManager node, NodeId self, Optional<Path> dataDir, Clock clock) {
+    public static StoreService attach(
+            EmbeddedClusterManager node,
+            NodeId self,
+            Optional<Path> dataDir,
+            Clock clock,
+            Optional<Duration> leaseTime) {
         ReplicaStorage storage = dataDir.<ReplicaStorage>map(FileStorage::new).orElseGet(HeapStorage::new);
         Path directory = dataDir.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
-        node.attach(new StoreService(node, self, storage, directory, clock));
+        StoreService store = new StoreService(node, self, storage, directory, clock, leaseTime);
+        node.attach(store);
+        return store;
+    }
+
+    /** Returns the driver of this node's leases. */
+    public LeaseDriver leases() {
+        return leases;
+    }
+
+    /** Returns the flight recorder's log, which is closed with the store. */
+    public FlightLog flight() {
+        return flight;
+    }
+
+    private void accept(ReplicaInput input) {
+        replica.accept(input);
+    }
+
+    /** Commits a command of the operator. Fails like a transaction. */
+    public CompletableFuture<Void> submit(LeaseCommand command) {
+        return requests.commit(LeaseCodec.encode(command), ClusterStore.DEFAULT_TIMEOUT)
+                .thenRun(() -> {});
     }
 
     private void submit(ReplicaInput input) {

@@ -59,7 +59,7 @@ class ClusterAdmissionTest extends AdmissionContract {
                 .source(ConfFileSource.of(read.directory().confFile()))
                 .build(NewNode::of);
         node.administer(new FixedAdministration(node));
-        StoreService.attach(node, read.self(), Optional.of(folder), clock);
+        StoreService.attach(node, read.self(), Optional.of(folder), clock, Optional.empty());
         node.start().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
         changes = new ChangeService(
                 new NodeCluster(node, read.self()),

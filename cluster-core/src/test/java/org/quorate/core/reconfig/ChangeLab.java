@@ -173,7 +173,7 @@ final class ChangeLab implements AutoCloseable {
                 })
                 .build(NewNode::of);
         node.administer(new FixedAdministration(node));
-        StoreService.attach(node, NodeId.of(id), Optional.of(of(id)), Clock.systemUTC());
+        StoreService.attach(node, NodeId.of(id), Optional.of(of(id)), Clock.systemUTC(), Optional.empty());
         nodes.put(id, node);
         Ears hearing = new Ears();
         ears.put(id, hearing);

@@ -341,7 +341,7 @@ public final class ClusterSimulation {
                 && nodes.values().stream().allMatch(node -> node.quorum().isQuorate());
     }
 
-    private static boolean shareAView(Collection<SimulatedNode> all) {
+    static boolean shareAView(Collection<SimulatedNode> all) {
         RingId ring = null;
         for (SimulatedNode node : all) {
             RingView view = node.view();

@@ -194,11 +194,15 @@ record Scenario(
                 ClusterConfig.builder("simulated").crypto(CryptoConfig.NONE).quorumProvider(VoteQuorum.NAME);
         builder.totem(withSendJoin(TotemConfig.DEFAULT, sendJoin));
         for (int id = 1; id <= count; id++) builder.node(NodeConfig.of(id, "node" + id, "10.0.0." + id));
-        ClusterConfig config = builder.build();
+        return plain(builder.build(), Wire.KNET);
+    }
+
+    /** The nodes of {@code config} on a quiet network with one link. */
+    static Scenario plain(ClusterConfig config, Wire wire) {
         TreeMap<Integer, ClusterConfig> configs = new TreeMap<>();
-        for (int id = 1; id <= count; id++) configs.put(id, config);
+        for (NodeConfig each : config.nodes()) configs.put(each.id().value(), config);
         return new Scenario(
-                Wire.KNET,
+                wire,
                 configs,
                 1,
                 LinkQuality.LAN,

@@ -203,7 +203,7 @@ final class SimulatedNode implements NodeEffect.Host {
                 new SimulatedLoop(simulation, newEngine, started, clock),
                 random("store"));
         storeMember = newMember;
-        StoreGroup newGroup = new StoreGroup(newMember);
+        StoreGroup newGroup = new StoreGroup(newMember, config);
         storeGroup = newGroup;
         observer.started(id(), life);
         network.attach(id(), this::received);
@@ -431,6 +431,11 @@ final class SimulatedNode implements NodeEffect.Host {
     }
 
     @Override
+    public void tokenAccepted(long atNanos) {
+        if (storeGroup != null) storeGroup.tokenAccepted(atNanos);
+    }
+
+    @Override
     public void barriersReached(int count) {
         if (storeGroup != null) storeGroup.barriersReached(count);
     }
@@ -438,6 +443,7 @@ final class SimulatedNode implements NodeEffect.Host {
     @Override
     public void quorumChanged(QuorumState newQuorum) {
         quorum = newQuorum;
+        if (storeGroup != null) storeGroup.quorumChanged(newQuorum);
         trace(newQuorum.isQuorate() ? "quorate" : "inquorate", newQuorum.totalVotes());
         observer.quorumChanged(id(), newQuorum);
     }

@@ -1,5 +1,6 @@
 package org.quorate.core.store;
 
+import org.quorate.ClusterConfig;
 import org.quorate.GroupMember;
 import org.quorate.SendResult;
 import org.quorate.core.runtime.ReplicaGroup;
@@ -38,5 +39,15 @@ record ObservedGroup(ReplicaGroup group, SimulatedStores all) implements Replica
     @Override
     public EventLoop loop() {
         return group.loop();
+    }
+
+    @Override
+    public ClusterConfig config() {
+        return group.config();
+    }
+
+    @Override
+    public boolean isQuorate() {
+        return group.isQuorate();
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,8 @@ import org.quorate.Transaction;
 import org.quorate.core.runtime.Callbacks;
 import org.quorate.core.runtime.ReplicaGroup;
 import org.quorate.core.store.SimulatedStores.Sabotage;
+import org.quorate.core.store.lease.LeaseCodec;
+import org.quorate.core.store.lease.LeaseEngine;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
@@ -36,6 +39,8 @@ final class SimulatedStore {
     private @Nullable LogChange change;
 
     private @Nullable Tree changed;
+
+    long hangsUntilNanos;
 
     private @Nullable Life life;
 
@@ -126,10 +131,21 @@ final class SimulatedStore {
         Life(ReplicaGroup group) {
             this.group = group;
             Watches watches = new Watches(history, this);
-            data = new ReplicatedTree(tree, true, history, watches, requests);
+            LeaseEngine own = all.holders == null
+                    ? new LeaseEngine(id, 1, group.config(), Optional.empty())
+                    : all.holders.engine(id, group);
+            LeaseDriver leases = new LeaseDriver(group, own, this::submit, clock());
+            if (all.holders != null)
+                all.holders.started(
+                        id,
+                        group,
+                        leases,
+                        command -> requests.commit(LeaseCodec.encode(command), Duration.ofSeconds(10)));
+            data = new ReplicatedTree(tree, true, history, watches, requests, leases);
             engine = SmallReplica.create(id, state, new CheckedTree(data, all.truth), all.keptEntries);
-            driver = new ReplicaDriver(new ObservedGroup(group, all), engine, this);
+            driver = new ReplicaDriver(new ObservedGroup(group, all), engine, leases, this);
             driver.accept(all.configuration(id));
+            if (all.holders != null) return;
             watches.add("", OptionalLong.empty(), change -> all.truth.observe(() -> client.follow(change)));
             act();
         }
@@ -168,7 +184,7 @@ final class SimulatedStore {
                 public Instant instant() {
                     return Instant.ofEpochSecond(1_800_000_000)
                             .plusNanos(all.simulation.nowNanos())
-                            .minus(clockError);
+                            .minus(all.hasExactClocks ? Duration.ZERO : clockError);
                 }
             };
         }
@@ -182,7 +198,7 @@ final class SimulatedStore {
             boolean isNewCheckpoint =
                     next.checkpoint().position() != state.checkpoint().position();
             changed = isNewCheckpoint ? data.tree() : tree;
-            all.simulation.after(all.writeNanos(), () -> {
+            all.simulation.after(Math.max(all.writeNanos(), hangsUntilNanos - all.simulation.nowNanos()), () -> {
                 if (life != this) return;
                 becomeDurable();
                 group.loop().execute(written);

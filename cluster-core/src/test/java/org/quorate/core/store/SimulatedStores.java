@@ -9,13 +9,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.runtime.ReplicaGroup;
 import org.quorate.core.sim.Programs;
+import org.quorate.core.store.lease.LeaseCommand;
+import org.quorate.core.store.lease.LeaseEngine;
 import org.quorate.core.store.replica.Checkpoint;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
@@ -29,7 +34,22 @@ import org.quorate.sim.Simulation;
  * The replicated store on all nodes of a simulated cluster, with disks that are slow, hang, or are replaced while their
  * node is off. In a quarter of the runs there is no store at first.
  */
-final class SimulatedStores implements Programs {
+public final class SimulatedStores implements Programs {
+    /** Applications that use locks, in place of those that use the tree. */
+    public interface Holders {
+        /** Returns the engine of a new process. */
+        LeaseEngine engine(NodeId node, ReplicaGroup group);
+
+        /** The process has begun. {@code operator} commits a command. */
+        void started(
+                NodeId node,
+                ReplicaGroup group,
+                LeaseDriver driver,
+                Function<LeaseCommand, CompletableFuture<?>> operator);
+
+        void ended(NodeId node);
+    }
+
     /** What is broken on purpose, to show that it is found. */
     enum Sabotage {
         /** Nothing. */
@@ -46,7 +66,12 @@ final class SimulatedStores implements Programs {
     final Simulation simulation;
     final RandomGenerator random;
     final Sabotage sabotage;
-    final StoreTruth truth = new StoreTruth();
+    StoreTruth truth = new StoreTruth();
+
+    @Nullable
+    Holders holders;
+
+    boolean hasExactClocks;
     final long meanGapNanos;
     /** How many applied entries a replica keeps for others. */
     final int keptEntries;
@@ -65,7 +90,7 @@ final class SimulatedStores implements Programs {
         this.sabotage = sabotage;
         this.simulation = simulation;
         this.random = simulation.random("stores");
-        simulation.invariant("the store", truth::verify);
+        simulation.invariant("the store", () -> truth.verify());
         ClusterConfig config = configs.get(configs.firstKey());
         isTwoNode = config.quorumOptions().containsKey("two_node");
         meanGapNanos = new long[] {5, 20, 100}[random.nextInt(3)] * MILLIS;
@@ -84,6 +109,39 @@ final class SimulatedStores implements Programs {
             DurableState empty = DurableState.empty(each.getKey());
             NodeId id = each.getValue();
             stores.put(id.value(), new SimulatedStore(this, id, isNew ? empty : empty.after(create)));
+        }
+    }
+
+    /** Creates stores for applications that use locks. */
+    public SimulatedStores(
+            Simulation simulation, SortedMap<Integer, ClusterConfig> configs, Holders holders, boolean hasExactClocks) {
+        this(simulation, configs, Sabotage.NONE);
+        this.holders = holders;
+        this.hasExactClocks = hasExactClocks;
+    }
+
+    /** From now on, disks are fast and are not replaced. */
+    public void calm() {
+        isHealthy = true;
+        replaceableDisks = 0;
+    }
+
+    /** Delays the next writes of a node until this time has passed. */
+    public void hangDisk(int node, long nanos) {
+        store(node).hangsUntilNanos = simulation.nowNanos() + nanos;
+    }
+
+    /** Replaces the disk of a node that is off. */
+    public void loseDisk(int node) {
+        store(node).loseDisk(newId());
+    }
+
+    /** Replaces all disks while all nodes are off. They create a new store. */
+    public void loseAllDisks() {
+        truth = new StoreTruth();
+        for (int node : stores.keySet()) {
+            loseDisk(node);
+            founders.add(NodeId.of(node));
         }
     }
 
@@ -107,7 +165,7 @@ final class SimulatedStores implements Programs {
     }
 
     /** Returns how often replicas have used the disk or the ring. */
-    int activity() {
+    public int activity() {
         return writes + messages;
     }
 
@@ -131,6 +189,7 @@ final class SimulatedStores implements Programs {
     public void ended(int node) {
         SimulatedStore store = store(node);
         store.crash();
+        if (holders != null) holders.ended(NodeId.of(node));
         if (replaceableDisks == 0 || !canSpare(store)) return;
         replaceableDisks--;
         replacedDisks++;

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.StoreEntry;
+import org.quorate.core.store.lease.LeaseCodec;
 import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeCommand;
@@ -76,6 +77,7 @@ final class StoreTruth {
     }
 
     private void takesEffect(LogEntry.Request request) {
+        if (LeaseCodec.decode(request.command()).isPresent()) return;
         TreeCommand command = TreeCommandCodec.decode(request.command()).orElseThrow();
         for (TreeCommand.Operation each : command.operations()) {
             if (!(each instanceof TreeCommand.Put put)) continue;

@@ -76,4 +76,7 @@ public sealed interface RingEffect {
 
     /** Reports that the leave message was sent. */
     record Left() implements RingEffect {}
+
+    /** The token of the operational ring was accepted. */
+    record TokenAccepted() implements RingEffect {}
 }

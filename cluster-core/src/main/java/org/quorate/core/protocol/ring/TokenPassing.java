@@ -15,6 +15,8 @@ final class TokenPassing {
     /** After this part of the retransmit timeout, the token of a busy ring is also sent over the other links. */
     private static final int ELSEWHERE_PART = 4;
 
+    private static final RingEffect ACCEPTED = new RingEffect.TokenAccepted();
+
     private final RingState state;
     private final Forming forming;
     private final Gathering gathering;
@@ -67,6 +69,7 @@ final class TokenPassing {
         }
         if (forward) out.add(new RingEffect.Send(state.next, packet));
         if (state.phase == RingPhase.OPERATIONAL) state.order.deliverReady(out);
+        if (!recovering) out.add(ACCEPTED);
         if (roundTrips.isAwaited()) continueRoundTrips(recovering, token.seq(), out);
         state.armToken();
         state.armRetransmit();

@@ -263,4 +263,20 @@ final class Events {
         @Description("Since the last event of this reason, or since the node started")
         long recent;
     }
+
+    /** A change of a lease. */
+    @Name("org.quorate.LeaseChange")
+    @Label("Lease Change")
+    @Category({"Quorate", "Store"})
+    @Description("A lease of this node was granted, has to stop or to move, or has ended")
+    static final class LeaseChange extends NodeEvent {
+        @Label("Lock")
+        String lock = "";
+
+        @Label("Fencing Token")
+        long token;
+
+        @Label("Change")
+        String what = "";
+    }
 }

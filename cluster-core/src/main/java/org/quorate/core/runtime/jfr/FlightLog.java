@@ -60,6 +60,9 @@ public interface FlightLog extends AutoCloseable {
     /** A write of the replicated store took long. On the thread of the store. */
     default void storeWritten(long nanos) {}
 
+    /** A lease of this node was granted, has to stop or to move, or has ended. Any thread. */
+    default void leaseChanged(String name, long token, String what) {}
+
     /** Stops recording. Idempotent. */
     @Override
     default void close() {}

@@ -206,4 +206,14 @@ final class RecordingFlightLog implements FlightLog {
         event.time = nanos;
         event.commit();
     }
+
+    @Override
+    public void leaseChanged(String name, long token, String what) {
+        if (!begun) return;
+        Events.LeaseChange event = of(new Events.LeaseChange());
+        event.lock = name;
+        event.token = token;
+        event.what = what;
+        event.commit();
+    }
 }

@@ -92,6 +92,11 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         return session == null ? replica.log.store() : session.store();
     }
 
+    /** Returns the id of this replica. */
+    public UUID replicaId() {
+        return replica.id;
+    }
+
     /** Returns the position of the last applied entry. */
     public long applied() {
         return replica.applied.position();

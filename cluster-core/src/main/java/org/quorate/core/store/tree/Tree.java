@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterStore;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 
@@ -12,6 +13,12 @@ import org.quorate.StoreSnapshot;
 public final class Tree implements StoreSnapshot {
     /** A new store. */
     public static final Tree EMPTY = new Tree(TreeEntry.ROOT, 0, 0, Digest.ZERO, TreeLimits.DEFAULT);
+
+    /** The directory of the sessions, locks and services. */
+    public static final String LEASES = ClusterStore.CLUSTER + "/leases";
+
+    /** The directory with an entry for each lock that is held. */
+    public static final String HELD = LEASES + "/held";
 
     private final TreeEntry root;
     private final int entries;
@@ -98,5 +105,10 @@ public final class Tree implements StoreSnapshot {
     /** Returns the limits in force. */
     public TreeLimits limits() {
         return limits;
+    }
+
+    /** Returns the entry that exists while the lease with this fencing token holds its lock. */
+    public static String heldPath(long token) {
+        return HELD + "/" + token;
     }
 }

@@ -28,6 +28,8 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
         for (Transaction.Step step : transaction.steps()) {
             if (step instanceof Transaction.IfVersion same) conditions.add(new Condition(same.path(), same.version()));
             if (step instanceof Transaction.IfAbsent none) conditions.add(new Condition(none.path(), 0));
+            if (step instanceof Transaction.IfHeld held)
+                conditions.add(new Condition(Tree.heldPath(held.fencingToken()), Condition.HELD));
             if (step instanceof Transaction.Put put) operations.add(new Put(put.path(), put.value()));
             if (step instanceof Transaction.CreateDirectory create) operations.add(new CreateDirectory(create.path()));
             if (step instanceof Transaction.Delete delete) operations.add(new Delete(delete.path()));
@@ -59,6 +61,9 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
      * @param version of its last change; 0 if there must be no entry
      */
     public record Condition(String path, long version) {
+        /** In place of a version: the entry is that of a lease, and must exist. */
+        public static final long HELD = -1;
+
         /** Checks the path. */
         public Condition {
             StorePath.any(path);

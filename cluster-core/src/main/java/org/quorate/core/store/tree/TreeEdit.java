@@ -1,7 +1,10 @@
 package org.quorate.core.store.tree;
 
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
@@ -54,14 +57,39 @@ public final class TreeEdit {
             TreeEntry entry =
                     condition.path().isEmpty() ? before.root() : before.root().find(condition.path());
             long found = entry == null ? 0 : entry.version();
-            if (found != condition.version()) return conflict(condition, found);
+            if (condition.version() == Condition.HELD ? found == 0 : found != condition.version())
+                return conflict(condition, found);
         }
+        return edit(before, timeMillis, writer, edit -> edit.perform(command));
+    }
+
+    /** Returns the tree with these values, and without those that are empty. The limits of the store do not apply. */
+    public static Tree withLeases(
+            Tree before, SortedMap<String, Optional<byte[]>> values, long timeMillis, int writer) {
+        Outcome outcome = edit(before, timeMillis, writer, edit -> {
+            values.forEach(
+                    (path, value) -> value.ifPresentOrElse(bytes -> edit.put(path, bytes), () -> edit.delete(path)));
+            return edit.applied();
+        });
+        return ((Outcome.Applied) outcome).tree();
+    }
+
+    /** Returns the same version without sessions, locks and services, which mean nothing in a backup. */
+    public static Tree withoutLeases(Tree all) {
+        TreeEntry leases = all.root().find(Tree.LEASES);
+        if (leases == null) return all;
+        TreeBuilder tree = new TreeBuilder(all);
+        tree.remove(leases);
+        return tree.build(all.version(), all.root().writerId(), all.root().seconds(), all.limits());
+    }
+
+    private static Outcome edit(Tree before, long timeMillis, int writer, Function<TreeEdit, Outcome> steps) {
         long last = before.time().getEpochSecond();
         int seconds = (int) Math.max(last, Math.min(Math.floorDiv(timeMillis, 1000), MAX_SECONDS));
         TreeEdit edit = new TreeEdit(before, 1, writer, seconds);
-        Outcome outcome = edit.perform(command);
+        Outcome outcome = steps.apply(edit);
         if (edit.created <= 1) return outcome;
-        return new TreeEdit(before, edit.created, writer, seconds).perform(command); // now the version is known
+        return steps.apply(new TreeEdit(before, edit.created, writer, seconds)); // now the version is known
     }
 
     /** Returns the tree without the values below {@link ClusterStore#EPHEMERAL} that {@code nodes} have written. */
@@ -78,6 +106,11 @@ public final class TreeEdit {
     }
 
     private static Refused conflict(Condition condition, long found) {
+        if (condition.version() == Condition.HELD) {
+            String token = condition.path().substring(condition.path().lastIndexOf('/') + 1);
+            return new Refused(
+                    Code.LEASE_LOST, "", "lease " + token + " does not hold its lock; acquire the lock again");
+        }
         String name = condition.path().isEmpty() ? "the store" : '"' + condition.path() + '"';
         String message = found == 0
                 ? " does not exist; the required version is " + condition.version()

@@ -86,6 +86,7 @@ class FlightLogTest {
             log.noted(true, "looking for a new ring");
             log.storeChanged(false, 12, "no majority");
             log.storeWritten(200_000_000);
+            log.leaseChanged("billing", 17, "GRANTED");
             List<RecordedEvent> events = stop(recording, folder);
             assertThat(events)
                     .extracting(event -> event.getEventType().getName())
@@ -101,7 +102,8 @@ class FlightLogTest {
                             "org.quorate.TokenLoss",
                             "org.quorate.Note",
                             "org.quorate.StoreChange",
-                            "org.quorate.StoreWrite");
+                            "org.quorate.StoreWrite",
+                            "org.quorate.LeaseChange");
             assertThat(events)
                     .allSatisfy(event -> assertThat(event.getInt("node")).isEqualTo(7));
             RecordedEvent change = events.get(0);

@@ -1,0 +1,253 @@
+package org.quorate.core.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.FenceListener;
+import org.quorate.LeaderElection;
+import org.quorate.Lease;
+import org.quorate.LeaseHolder;
+import org.quorate.LockOptions;
+import org.quorate.LockService;
+import org.quorate.LockStatus;
+import org.quorate.NodeId;
+import org.quorate.Registration;
+import org.quorate.ServiceAdmin;
+import org.quorate.ServiceStatus;
+import org.quorate.SingletonOptions;
+import org.quorate.SingletonService;
+import org.quorate.SingletonTask;
+import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.NodeLeases;
+import org.quorate.core.runtime.NodeState;
+import org.quorate.core.store.LeaseDriver;
+import org.quorate.core.store.StoreService;
+import org.quorate.core.store.lease.LeaseEffect;
+import org.quorate.core.store.lease.LeaseEngine;
+import org.quorate.internal.StorePath;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node's locks, elections and singletons. Has no thread and sends nothing until one is used. Thread-safe. */
+public final class LeaseService implements NodeLeases, LockService {
+    /** Prefix of the locks that the nodes use themselves. */
+    private static final String INTERNAL = "quorate/";
+
+    private static final int MAX_PARALLEL_STARTS = 4;
+    private static final Duration HEALTH_PERIOD = Duration.ofSeconds(1);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseService.class);
+
+    private final EmbeddedClusterManager node;
+    private final NodeId self;
+    private final LeaseDriver driver;
+    private final Workers workers;
+    private final Queries queries;
+    private final Holders holders;
+    private final LocalLeases leases;
+    private final ServiceControl services;
+    private final Semaphore starts = new Semaphore(MAX_PARALLEL_STARTS, true);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    private LeaseService(EmbeddedClusterManager node, NodeId self, StoreService store, LeaseSettings settings) {
+        this.node = node;
+        this.self = self;
+        driver = store.leases();
+        workers = new Workers(self, node.callbacks());
+        queries = new Queries(driver);
+        holders = new Holders(driver.loop(), workers);
+        leases = new LocalLeases(self, store, settings, workers, queries);
+        services = new ServiceControl(node, store, queries, workers);
+    }
+
+    /** Adds the store and the locks to {@code node}, which has not been started; see {@link StoreService#attach}. */
+    public static void attach(
+            EmbeddedClusterManager node, NodeId self, Optional<Path> dataDir, Clock clock, LeaseSettings settings) {
+        StoreService store = StoreService.attach(node, self, dataDir, clock, settings.leaseTime());
+        LeaseService service = new LeaseService(node, self, store, settings);
+        store.leases().connect(service::perform);
+        node.attach(service);
+    }
+
+    private void perform(LeaseEffect effect) {
+        if (effect instanceof LeaseEffect.Holders changed) {
+            holders.update(changed);
+            queries.tableChanged();
+        } else if (effect instanceof LeaseEffect.Fenced fenced) {
+            LOG.info("node {}: the leases of node {} have ended", self, fenced.node());
+            holders.fenced(fenced.node());
+        } else {
+            leases.perform(effect);
+        }
+    }
+
+    private static String checked(String name) {
+        if (StorePath.entry(name).startsWith(INTERNAL))
+            throw new IllegalArgumentException(
+                    "names that begin with " + INTERNAL + " are reserved; choose another one");
+        return name;
+    }
+
+    @Override
+    public LockService locks() {
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<Lease> acquire(String name, LockOptions options) {
+        LocalLease lease = leases.request(checked(name), requireNonNull(options), false, Optional.empty());
+        return handOver(lease, lease.granted, lease);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Lease>> tryAcquire(String name, LockOptions options) {
+        LocalLease lease = leases.request(checked(name), requireNonNull(options), true, Optional.empty());
+        CompletableFuture<Optional<Lease>> result = lease.granted.handle((held, failure) -> {
+            if (failure == null) return Optional.of(held);
+            if (failure instanceof ClusterException why && why.code() == Code.REFUSED) return Optional.empty();
+            throw new CompletionException(failure);
+        });
+        return handOver(lease, result, Optional.of(lease));
+    }
+
+    /** Closes the lease if the application's future ends in any other way than with {@code success}. */
+    private <T> CompletableFuture<T> handOver(LocalLease lease, CompletableFuture<T> result, T success) {
+        CompletableFuture<T> future = workers.publish(result);
+        future.whenComplete((value, failure) -> {
+            if (!success.equals(value)) lease.close();
+        });
+        return future;
+    }
+
+    @Override
+    public Optional<LeaseHolder> holder(String name) {
+        return holders.of(name);
+    }
+
+    @Override
+    public Registration onHolderChange(String name, Consumer<Optional<LeaseHolder>> action) {
+        return holders.onChange(checked(name), action);
+    }
+
+    /** The listener holds a lock that nobody else asks for. */
+    @Override
+    public Registration addFenceListener(FenceListener listener) {
+        Registration others = holders.onFenced(listener::onNodeFenced);
+        Campaign own = campaign(INTERNAL + UUID.randomUUID(), LockOptions.DEFAULT, Optional.empty());
+        AtomicBoolean isRemoved = new AtomicBoolean();
+        own.start((lease, stop) -> {
+            call(listener::onMayAct);
+            stop.await();
+            if (!isRemoved.get()) call(() -> listener.onMustStop(lease.timeToStop()));
+            return "";
+        });
+        return () -> {
+            isRemoved.set(true);
+            others.close();
+            own.close();
+        };
+    }
+
+    private static void call(Runnable listener) {
+        try {
+            listener.run();
+        } catch (RuntimeException | Error thrown) {
+            LOG.warn("a fence listener threw an exception", thrown);
+        }
+    }
+
+    @Override
+    public CompletableFuture<LockStatus> status() {
+        return workers.publish(queries.read(engine -> new LockStatus(
+                Duration.ofNanos(engine.times().leaseNanos()),
+                engine.renewalAge(driver.loop().nowNanos()),
+                engine.report().locks().stream()
+                        .filter(lock -> !lock.name().startsWith(INTERNAL))
+                        .toList())));
+    }
+
+    private Campaign campaign(String name, LockOptions options, Optional<SingletonOptions> service) {
+        return new Campaign(() -> leases.request(name, options, false, service), workers);
+    }
+
+    @Override
+    public LeaderElection election(String name, LockOptions options) {
+        return new Election(name, campaign(checked(name), requireNonNull(options), Optional.empty()), holders, closed);
+    }
+
+    @Override
+    public SingletonService singleton(String name, SingletonOptions options, SingletonTask task) {
+        Campaign campaign = campaign(checked(name), options.lock(), Optional.of(options));
+        campaign.start(new ServiceRunner(
+                requireNonNull(task), options.restarts(), starts, workers, leases::started, HEALTH_PERIOD));
+        return new SingletonService() {
+            @Override
+            public Optional<LeaseHolder> holder() {
+                return holders.of(name);
+            }
+
+            @Override
+            public CompletableFuture<Void> moveTo(String target) {
+                return services.move(name, target);
+            }
+
+            @Override
+            public CompletableFuture<Void> whenClosed() {
+                return campaign.whenClosed();
+            }
+
+            @Override
+            public void close() {
+                campaign.close();
+            }
+        };
+    }
+
+    @Override
+    public ServiceAdmin services() {
+        return services;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        Map<String, Long> counters = new TreeMap<>();
+        LeaseEngine engine = driver.engine();
+        leases.count(counters);
+        counters.put(
+                "leases.renewal-age-millis.now",
+                engine.renewalAge(driver.loop().nowNanos())
+                        .orElse(Duration.ZERO)
+                        .toMillis());
+        counters.put(
+                "leases.renewal-age-millis.longest", engine.longestRenewalAge().toMillis());
+        List<ServiceStatus.Service> all = engine.report().services().services();
+        for (ServiceStatus.State state : ServiceStatus.State.values())
+            counters.put(
+                    "services." + state.name().toLowerCase(Locale.ROOT),
+                    all.stream().filter(each -> each.state() == state).count());
+        return counters;
+    }
+
+    @Override
+    public void close() {
+        ClusterException why = new ClusterException(Code.CLOSED, "node " + self + " has stopped");
+        leases.close(why, node.state() == NodeState.MEMBER);
+        queries.stop(why);
+        closed.complete(null);
+        workers.close();
+    }
+}

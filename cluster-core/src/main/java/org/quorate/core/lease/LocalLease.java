@@ -1,0 +1,168 @@
+package org.quorate.core.lease;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.Lease;
+import org.quorate.LeaseEnd;
+import org.quorate.LockOptions;
+import org.quorate.Registration;
+import org.quorate.core.store.lease.LeaseInput;
+
+/**
+ * A request of this node, and after the grant its lease. Takes no lock, so nothing can block the {@link Fence}. Its
+ * futures complete on any thread, including the event loop and the fence: their stages must not wait. Thread-safe.
+ */
+final class LocalLease implements Lease {
+    /** What a lease needs from its node. */
+    interface Owner {
+        /** Returns the {@link System#nanoTime} until which the node's leases are valid. */
+        long validUntilNanos();
+
+        CompletableFuture<Void> verify(LocalLease lease);
+
+        /** Completes when the request has left the table. */
+        CompletableFuture<Void> whenGone(LocalLease lease);
+    }
+
+    /** Completes when the application may use the lease; fails if the request is rejected or withdrawn. */
+    final CompletableFuture<Lease> granted = new CompletableFuture<>();
+    /** Completes when the service has to move. */
+    final CompletableFuture<Void> mustMove = new CompletableFuture<>();
+
+    final CompletableFuture<LeaseEnd> ended = new CompletableFuture<>();
+    /** Completes when the holder has stopped, with the failure of its service or an empty text. */
+    final CompletableFuture<String> closed = new CompletableFuture<>();
+
+    final CompletableFuture<Void> gone = new CompletableFuture<>();
+
+    final LeaseInput.Acquire asked;
+    private final Owner owner;
+    private final Workers workers;
+    private final Queue<Runnable> stopActions = new ConcurrentLinkedQueue<>();
+    private volatile boolean hasStopAction;
+    /** By when the holder was asked to stop; null until then. */
+    private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
+
+    private volatile long token;
+    private volatile long stopNanos;
+
+    LocalLease(LeaseInput.Acquire asked, Owner owner, Workers workers) {
+        this.asked = asked;
+        this.owner = owner;
+        this.workers = workers;
+    }
+
+    void hold(long fencingToken, long nanosToStop) {
+        stopNanos = nanosToStop;
+        token = fencingToken;
+    }
+
+    long stopNanos() {
+        return stopNanos;
+    }
+
+    /** Whether the holder needs time to stop, rather than just asking {@link #isValid}. */
+    boolean needsTimeToStop() {
+        return hasStopAction || asked.options().lastResort() != LockOptions.LastResort.REPORT;
+    }
+
+    /** Asks the holder to stop by this {@link System#nanoTime}. Returns false if it was asked before. */
+    boolean askToStop(long byNanos) {
+        boolean isFirst = stopByNanos.compareAndSet(null, byNanos);
+        runStopActions();
+        return isFirst;
+    }
+
+    /** Returns the time that is left after {@link #askToStop}. */
+    Duration timeToStop() {
+        Long by = stopByNanos.get();
+        long remaining = remainingNanos();
+        return Duration.ofNanos(by == null ? remaining : Math.max(0, Math.min(remaining, by - System.nanoTime())));
+    }
+
+    private void runStopActions() {
+        for (Runnable action; !closed.isDone() && (action = stopActions.poll()) != null; ) {
+            try {
+                workers.execute(action);
+            } catch (OutOfMemoryError noThread) {
+                stopActions.add(action); // the fence tries again
+                return;
+            }
+        }
+    }
+
+    @Override
+    public String name() {
+        return asked.name();
+    }
+
+    @Override
+    public long fencingToken() {
+        return token;
+    }
+
+    @Override
+    public boolean isValid() {
+        return remainingNanos() > 0;
+    }
+
+    @Override
+    public Duration remaining() {
+        return Duration.ofNanos(remainingNanos());
+    }
+
+    /** The first caller that sees the lease expired ends it, so a later renewal cannot revive it. */
+    private long remainingNanos() {
+        long left = owner.validUntilNanos() - System.nanoTime();
+        if (left <= 0) ended.complete(LeaseEnd.EXPIRED);
+        return ended.isDone() ? 0 : left;
+    }
+
+    @Override
+    public CompletableFuture<Void> verify() {
+        return workers.publish(owner.verify(this));
+    }
+
+    @Override
+    public CompletableFuture<LeaseEnd> whenEnded() {
+        // the application's executor for callbacks could block the fence
+        return workers.publish(ended.thenApplyAsync(why -> why, workers));
+    }
+
+    @Override
+    public Registration onExpiring(Consumer<Duration> action) {
+        Runnable stop = () -> action.accept(timeToStop());
+        hasStopAction = true;
+        stopActions.add(stop);
+        if (stopByNanos.get() != null) runStopActions();
+        return () -> stopActions.remove(stop);
+    }
+
+    @Override
+    public CompletableFuture<Void> release() {
+        close();
+        return workers.publish(owner.whenGone(this));
+    }
+
+    @Override
+    public void close() {
+        close("");
+    }
+
+    /** {@code failure} says why a service cannot run on this node, or is empty. */
+    void close(String failure) {
+        ended.complete(LeaseEnd.RELEASED);
+        closed.complete(failure);
+        if (!granted.isDone()) granted.cancel(false);
+    }
+
+    @Override
+    public String toString() {
+        return "lease " + token + " of \"" + name() + '"';
+    }
+}

@@ -1,0 +1,244 @@
+package org.quorate.core.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterStore;
+import org.quorate.LeaseEnd;
+import org.quorate.LockOptions;
+import org.quorate.NodeId;
+import org.quorate.SingletonOptions;
+import org.quorate.core.runtime.jfr.FlightLog;
+import org.quorate.core.store.LeaseDriver;
+import org.quorate.core.store.StoreService;
+import org.quorate.core.store.lease.LeaseEffect;
+import org.quorate.core.store.lease.LeaseInput;
+import org.quorate.core.store.lease.LeaseTable;
+import org.quorate.core.store.lease.LeaseTimes;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.core.system.OwnThread;
+
+/** The requests and leases of this node: passes them to the engine, and its effects to them. Thread-safe. */
+final class LocalLeases implements LocalLease.Owner {
+    /** How long holders may take to stop when the node is closed. */
+    private static final long STOP_MILLIS = 1500;
+    /** How long the cluster may take to free their locks after that. */
+    private static final long RELEASE_MILLIS = 500;
+
+    private static final int MAX_FAILURE_CHARS = 300;
+
+    private final LeaseDriver driver;
+    private final ClusterStore store;
+    private final Workers workers;
+    private final Queries queries;
+    private final FlightLog flight;
+    private final Fence fence;
+    private final Watchdog watchdog;
+    private final Map<Long, LocalLease> requests = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> sessionClosed = new CompletableFuture<>();
+    private final LongAdder granted = new LongAdder();
+    private final LongAdder expired = new LongAdder();
+    private final LongAdder takenOver = new LongAdder();
+    private long lastNumber; // guarded by this
+    private @Nullable ClusterException stopped; // guarded by this
+
+    LocalLeases(NodeId self, StoreService store, LeaseSettings settings, Workers workers, Queries queries) {
+        this.driver = store.leases();
+        this.store = store.forApplication();
+        this.flight = store.flight();
+        this.workers = workers;
+        this.queries = queries;
+        fence = new Fence(self, workers, flight, new SuspendCheck(Path.of("/proc/uptime"), System::nanoTime));
+        watchdog = new Watchdog(self, settings.watchdog());
+    }
+
+    /** Asks for a lock; see {@link LeaseInput.Acquire}. */
+    synchronized LocalLease request(
+            String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service) {
+        long number = ++lastNumber;
+        LocalLease lease = new LocalLease(new LeaseInput.Acquire(number, name, options, isTry, service), this, workers);
+        if (stopped != null || requests.size() >= LeaseTable.MAX_CLAIMS) {
+            lease.granted.completeExceptionally(
+                    stopped != null
+                            ? stopped
+                            : new ClusterException(
+                                    Code.QUEUE_FULL,
+                                    "this node already has " + LeaseTable.MAX_CLAIMS
+                                            + " requests for locks; close some of them"));
+            return lease;
+        }
+        requests.put(number, lease);
+        submit(lease.asked);
+        lease.closed.thenAccept(failure -> submit(
+                new LeaseInput.Release(number, failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARS)))));
+        if (isTry) failIfLate(lease.granted, "it is not known whether \"" + name + "\" is free");
+        return lease;
+    }
+
+    /** The service of this lease has started. */
+    void started(LocalLease lease) {
+        submit(new LeaseInput.Started(lease.asked.number()));
+    }
+
+    private void submit(LeaseInput input) {
+        driver.loop().execute(() -> driver.accept(input));
+    }
+
+    private void failIfLate(CompletableFuture<?> future, String what) {
+        queries.unlessDone(
+                future,
+                ClusterStore.DEFAULT_TIMEOUT,
+                () -> future.completeExceptionally(new ClusterException(
+                        Code.READ_ONLY,
+                        what + " after " + ClusterStore.DEFAULT_TIMEOUT.toSeconds()
+                                + " s; see 'quorate store status'")));
+    }
+
+    @Override
+    public long validUntilNanos() {
+        return fence.validUntilNanos();
+    }
+
+    @Override
+    public CompletableFuture<Void> verify(LocalLease lease) {
+        if (!lease.isValid()) return CompletableFuture.failedFuture(lost(lease));
+        return store.latest().handle((latest, failure) -> {
+            if (failure != null && lease.isValid()) throw new CompletionException(Workers.cause(failure));
+            if (!lease.isValid()
+                    || latest.get(Tree.heldPath(lease.fencingToken())).isEmpty()) throw lost(lease);
+            return null;
+        });
+    }
+
+    private static ClusterException lost(LocalLease lease) {
+        return new ClusterException(
+                Code.LEASE_LOST,
+                lease + " has ended (" + lease.ended.getNow(LeaseEnd.TAKEN_OVER) + "); acquire the lock again");
+    }
+
+    @Override
+    public CompletableFuture<Void> whenGone(LocalLease lease) {
+        CompletableFuture<Void> gone = lease.gone.copy();
+        failIfLate(gone, "the cluster has not freed " + lease);
+        return gone;
+    }
+
+    /** On the event loop. */
+    void perform(LeaseEffect effect) {
+        if (effect instanceof LeaseEffect.Renewed renewed) {
+            long now = System.nanoTime(); // first: a pause between the two clocks then shortens the lease
+            fence.renew(now + (renewed.untilNanos() - driver.loop().nowNanos()));
+        } else if (effect instanceof LeaseEffect.Granted grant) {
+            grant(lease(grant.number()), grant);
+        } else if (effect instanceof LeaseEffect.Gone gone) {
+            requireNonNull(requests.remove(gone.number())).gone.complete(null);
+        } else if (effect instanceof LeaseEffect.Refused why) {
+            lease(why.number()).granted.completeExceptionally(new ClusterException(why.code(), why.message()));
+        } else if (effect instanceof LeaseEffect.Lost lost) {
+            lease(lost.number()).ended.complete(lost.why());
+        } else if (effect instanceof LeaseEffect.MustMove move) {
+            LocalLease lease = lease(move.number());
+            flight.leaseChanged(lease.name(), lease.fencingToken(), "MUST_MOVE");
+            lease.mustMove.complete(null);
+        } else if (effect instanceof LeaseEffect.Closed) {
+            sessionClosed.complete(null);
+        }
+    }
+
+    private LocalLease lease(long number) {
+        return requireNonNull(requests.get(number));
+    }
+
+    private void grant(LocalLease lease, LeaseEffect.Granted grant) {
+        lease.hold(grant.token(), grant.times().stopNanos(lease.asked.options()));
+        granted.increment();
+        flight.leaseChanged(lease.name(), grant.token(), "GRANTED");
+        lease.ended.thenAccept(why -> ended(lease, why));
+        try {
+            fence.watch(lease);
+            if (lease.asked.options().lastResort() == LockOptions.LastResort.WATCHDOG)
+                workers.execute(() -> guard(lease, grant.times()));
+            else lease.granted.complete(lease);
+        } catch (OutOfMemoryError noThread) {
+            lease.granted.completeExceptionally(new ClusterException(
+                    Code.QUEUE_FULL,
+                    "cannot start a thread for " + lease + "; check the limits of this process",
+                    noThread));
+        }
+    }
+
+    private void guard(LocalLease lease, LeaseTimes times) {
+        try {
+            watchdog.guard(lease, times);
+            lease.granted.complete(lease);
+        } catch (InterruptedException | RuntimeException | OutOfMemoryError failure) {
+            lease.granted.completeExceptionally(failure);
+        }
+    }
+
+    private void ended(LocalLease lease, LeaseEnd why) {
+        flight.leaseChanged(lease.name(), lease.fencingToken(), why.name());
+        if (why == LeaseEnd.TAKEN_OVER) takenOver.increment();
+        if (why != LeaseEnd.EXPIRED) return;
+        expired.increment();
+        submit(new LeaseInput.Release(lease.asked.number(), ""));
+    }
+
+    void count(Map<String, Long> counters) {
+        List<LocalLease> open =
+                requests.values().stream().filter(each -> !each.ended.isDone()).toList();
+        long held = open.stream().filter(each -> each.fencingToken() != 0).count();
+        counters.put("leases.held", held);
+        counters.put("leases.waiting", open.size() - held);
+        counters.put("leases.granted", granted.sum());
+        counters.put("leases.expired", expired.sum());
+        counters.put("leases.taken-over", takenOver.sum());
+        counters.put("watchdog.fed", watchdog.fed());
+        fence.count(counters);
+    }
+
+    /**
+     * Rejects all requests, lets the holders stop, and frees their locks if the node {@code isRunning}. The lock of a
+     * holder that does not stop is left to expire.
+     */
+    void close(ClusterException why, boolean isRunning) {
+        synchronized (this) {
+            if (stopped != null) return;
+            stopped = why;
+            if (lastNumber == 0) return;
+        }
+        List<LocalLease> all = List.copyOf(requests.values());
+        for (LocalLease each : all) if (each.granted.completeExceptionally(why)) each.close();
+        List<LocalLease> stopping =
+                all.stream().filter(LocalLease::needsTimeToStop).toList();
+        if (isRunning) {
+            long stopBy = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS);
+            for (LocalLease each : stopping) each.askToStop(stopBy);
+            OwnThread.await(
+                    CompletableFuture.allOf(
+                            stopping.stream().map(each -> each.closed).toArray(CompletableFuture<?>[]::new)),
+                    STOP_MILLIS);
+        }
+        for (LocalLease each : all) {
+            each.ended.complete(LeaseEnd.NODE_CLOSED);
+            if (!each.needsTimeToStop()) each.close();
+            if (each.closed.isDone())
+                submit(new LeaseInput.Release(each.asked.number(), "")); // its own may come too late
+        }
+        submit(new LeaseInput.Close());
+        if (isRunning) OwnThread.await(sessionClosed, RELEASE_MILLIS);
+        for (LocalLease each : all) each.gone.completeExceptionally(why);
+        fence.close();
+    }
+}

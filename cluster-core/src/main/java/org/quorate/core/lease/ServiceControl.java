@@ -1,0 +1,100 @@
+package org.quorate.core.lease;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.Member;
+import org.quorate.ServiceAdmin;
+import org.quorate.ServiceStatus;
+import org.quorate.core.store.StoreService;
+import org.quorate.core.store.lease.LeaseCommand;
+import org.quorate.core.store.lease.LeaseReport;
+import org.quorate.internal.StorePath;
+
+/** Implements {@link ServiceAdmin}: each operation is one command of the log. */
+record ServiceControl(ClusterManager node, StoreService store, Queries queries, Workers workers)
+        implements ServiceAdmin {
+    private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(1);
+
+    @Override
+    public CompletableFuture<ServiceStatus> status() {
+        return workers.publish(read());
+    }
+
+    private CompletableFuture<ServiceStatus> read() {
+        return queries.read(engine -> engine.report().services());
+    }
+
+    @Override
+    public CompletableFuture<Void> move(String service, String target) {
+        LeaseCommand move = new LeaseCommand.Move(StorePath.entry(service), target);
+        return workers.publish(submitFor(target, move)
+                .thenCompose(begun -> queries.readWhen(
+                        table -> !table.isUnderWay(service),
+                        MOVE_TIMEOUT,
+                        engine -> moved(engine.report(), service, target)))
+                .thenAccept(ServiceControl::throwIfPresent));
+    }
+
+    private static Optional<ClusterException> moved(LeaseReport table, String service, String target) {
+        if (table.runsOn(service, target)) return Optional.empty();
+        String now = table.service(service).map(ServiceStatus.Service::message).orElse("no node offers it");
+        return Optional.of(new ClusterException(
+                table.isUnderWay(service) ? Code.TIMEOUT : Code.REFUSED,
+                '"' + service + "\" has not started on " + target + " (" + now + "); see the logs of the nodes"));
+    }
+
+    private static void throwIfPresent(Optional<ClusterException> failure) {
+        if (failure.isPresent()) throw failure.get();
+    }
+
+    @Override
+    public CompletableFuture<Void> reset(String service) {
+        return workers.publish(store.submit(new LeaseCommand.Reset(StorePath.entry(service))));
+    }
+
+    @Override
+    public CompletableFuture<Void> setMaintenance(String name, boolean on) {
+        LeaseCommand command = new LeaseCommand.Maintain(name, on);
+        // a node may have been removed during its maintenance
+        return workers.publish(read().thenCompose(
+                        now -> now.maintenance().contains(name) ? store.submit(command) : submitFor(name, command)));
+    }
+
+    private CompletableFuture<Void> submitFor(String name, LeaseCommand command) {
+        List<String> names = Stream.concat(node.view().members().stream(), node.quorum().missing().stream())
+                .map(Member::name)
+                .sorted()
+                .toList();
+        if (names.contains(name)) return store.submit(command);
+        return CompletableFuture.failedFuture(
+                new ClusterException(Code.NOT_FOUND, "there is no node \"" + name + "\"; choose one of " + names));
+    }
+
+    @Override
+    public CompletableFuture<Void> freeze(Duration time) {
+        LeaseCommand freeze = new LeaseCommand.Freeze(
+                LeaseSettings.checked("the freeze", time).toNanos());
+        return workers.publish(store.submit(freeze)
+                .thenCompose(begun -> queries.readWhen(
+                        LeaseReport::isFreezeInForce,
+                        ClusterStore.DEFAULT_TIMEOUT,
+                        engine -> engine.report().isFreezeInForce()))
+                .thenAccept(isInForce -> {
+                    if (!isInForce)
+                        throw new ClusterException(
+                                Code.TIMEOUT, "some nodes do not use the longer lease yet; try again");
+                }));
+    }
+
+    @Override
+    public CompletableFuture<Void> thaw() {
+        return workers.publish(store.submit(new LeaseCommand.Freeze(0)));
+    }
+}

@@ -1,0 +1,110 @@
+package org.quorate.core.lease;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Lease;
+import org.quorate.NodeId;
+import org.quorate.core.store.lease.LeaseTimes;
+import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.WatchdogDevice;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the host's watchdog armed while leases need it. Feeds it only while it would still fire before these leases
+ * end, so a host that freezes at any moment is reset before another node takes over. Thread-safe.
+ */
+final class Watchdog {
+    private static final long PERIOD_MILLIS = 250;
+    private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
+
+    private record Armed(OutputStream stream, Duration timeout, boolean canDisarm) {}
+
+    private final String threadName;
+    private final Optional<WatchdogDevice> configured;
+    private final LongAdder fed = new LongAdder();
+    private final Set<Lease> guarded = new HashSet<>(); // guarded by this
+    private @Nullable Armed armed; // guarded by this
+
+    Watchdog(NodeId node, Optional<WatchdogDevice> configured) {
+        this.threadName = "cluster-" + node + "-watchdog";
+        this.configured = configured;
+    }
+
+    /**
+     * Guards a lease until it is closed. Blocks.
+     *
+     * @throws ClusterException if the watchdog is unusable or too slow, or the lease has ended
+     */
+    void guard(LocalLease lease, LeaseTimes times) throws InterruptedException {
+        try {
+            WatchdogDevice device = configured.isPresent() ? configured.get() : WatchdogDevice.find();
+            Optional<String> problem = times.watchdogProblem(device.timeout());
+            if (problem.isPresent()) throw new ClusterException(Code.CONFIGURATION_INVALID, problem.get());
+            arm(lease, device);
+        } catch (IOException unusable) {
+            throw new ClusterException(
+                    Code.CONFIGURATION_INVALID,
+                    "cannot use the watchdog (" + unusable
+                            + "); load a driver such as softdog, stop its other users, and allow this user to open it",
+                    unusable);
+        }
+        // not on the holder's thread, which may be interrupted; but before it goes on, because it may end the JVM
+        lease.closed.thenRun(() -> OwnThread.run(threadName, () -> forget(lease)));
+    }
+
+    private synchronized void arm(Lease lease, WatchdogDevice device) throws IOException, InterruptedException {
+        while (lease.remaining().compareTo(device.timeout()) < 0) {
+            if (!lease.isValid())
+                throw new ClusterException(Code.LEASE_LOST, lease + " has ended before the watchdog was armed");
+            wait(PERIOD_MILLIS);
+        }
+        if (armed == null) {
+            boolean canDisarm = device.canDisarm();
+            OwnThread.newThread(threadName, this::feed).start(); // first: an open device must have its thread
+            armed = new Armed(device.open(), device.timeout(), canDisarm);
+        }
+        guarded.add(lease);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each opening has its own thread
+    private synchronized void feed() {
+        Armed own = armed;
+        try {
+            while (own != null && own == armed) {
+                if (guarded.stream().allMatch(each -> each.remaining().compareTo(own.timeout) >= 0)) {
+                    own.stream.write(0);
+                    fed.increment();
+                }
+                wait(PERIOD_MILLIS);
+            }
+        } catch (IOException | InterruptedException failed) {
+            LOG.error("cannot feed the watchdog, which may reset this host", failed);
+        }
+    }
+
+    private synchronized boolean forget(Lease lease) {
+        guarded.remove(lease);
+        if (armed == null || !armed.canDisarm || !guarded.isEmpty()) return false;
+        try (OutputStream stream = armed.stream) {
+            stream.write('V');
+        } catch (IOException failed) {
+            LOG.error("cannot disarm the watchdog, which may reset this host", failed);
+        }
+        armed = null;
+        notifyAll();
+        return true;
+    }
+
+    long fed() {
+        return fed.sum();
+    }
+}

@@ -1,0 +1,68 @@
+package org.quorate.core.lease;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.quorate.NodeId;
+import org.quorate.core.runtime.Callbacks;
+import org.quorate.core.system.OwnThread;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the application's code: each task on a thread of its own, and futures as callbacks. Thread-safe. */
+final class Workers implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+
+    private final Callbacks callbacks;
+    /** The number of leases limits the number of threads. */
+    private final ThreadPoolExecutor threads;
+
+    Workers(NodeId node, Callbacks callbacks) {
+        this.callbacks = callbacks;
+        threads = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                5,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                task -> OwnThread.newThread("cluster-" + node + "-holder", task));
+    }
+
+    /** Runs {@code task}, and logs what it throws. Throws an {@link OutOfMemoryError} if there is no thread. */
+    @Override
+    public void execute(Runnable task) {
+        threads.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error thrown) {
+                LOG.warn("an action of a lease threw an exception", thrown);
+            }
+        });
+    }
+
+    void callback(Runnable task) {
+        callbacks.postAlways(task);
+    }
+
+    /** Returns a future for the application that completes like {@code source}, but in a callback. */
+    <T> CompletableFuture<T> publish(CompletableFuture<T> source) {
+        CompletableFuture<T> reply = new CompletableFuture<>();
+        source.whenComplete((value, failure) -> callback(() -> {
+            if (failure == null) reply.complete(value);
+            else reply.completeExceptionally(cause(failure));
+        }));
+        return callbacks.future(reply);
+    }
+
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Lets idle threads end at once. Holders that are still stopping keep theirs. */
+    void close() {
+        threads.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+    }
+}

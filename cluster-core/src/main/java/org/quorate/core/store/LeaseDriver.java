@@ -1,0 +1,133 @@
+package org.quorate.core.store;
+
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.store.lease.LeaseCodec;
+import org.quorate.core.store.lease.LeaseEffect;
+import org.quorate.core.store.lease.LeaseEngine;
+import org.quorate.core.store.lease.LeaseInput;
+import org.quorate.core.store.lease.LeaseTable;
+import org.quorate.core.store.replica.ReplicaInput;
+import org.quorate.core.store.tree.Outcome;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.engine.Effects;
+import org.quorate.spi.EventLoop;
+
+/**
+ * Runs the lease engine beside the replica: passes it the events of the ring and the changes of the table, and submits
+ * its commands to the log. It outlives a replica that is replaced. Confined to the event loop.
+ */
+public final class LeaseDriver {
+    /** The replica repeats a command until it is decided. */
+    private static final long NO_TIMEOUT_NANOS = Long.MAX_VALUE / 2;
+
+    private final ReplicaGroup group;
+    private final LeaseEngine engine;
+    private final Consumer<ReplicaInput> replica;
+    private final Clock clock;
+    private final Effects<LeaseEffect> effects = this::perform;
+    /** The tickets of the commands that the replica has. */
+    private final Set<Long> submitted = new TreeSet<>();
+
+    private Consumer<LeaseEffect> host = effect -> {};
+    private ClusterConfig config;
+    private EventLoop.@Nullable Alarm alarm;
+    private long alarmNanos = Long.MAX_VALUE;
+
+    LeaseDriver(ReplicaGroup group, LeaseEngine engine, Consumer<ReplicaInput> replica, Clock clock) {
+        this.group = group;
+        this.engine = engine;
+        this.replica = replica;
+        this.clock = clock;
+        config = group.config();
+    }
+
+    /** Sets the receiver of all effects but commands, before the node starts. It must not call {@link #accept}. */
+    public void connect(Consumer<LeaseEffect> receiver) {
+        host = receiver;
+    }
+
+    /** Returns the event loop. Any thread. */
+    public EventLoop loop() {
+        return group.loop();
+    }
+
+    /** Returns the engine, for reports. */
+    public LeaseEngine engine() {
+        return engine;
+    }
+
+    /** Passes on a request of the application. */
+    public void accept(LeaseInput input) {
+        note(input);
+        proceed();
+    }
+
+    /** Passes on an input. The engine acts on it with the next {@link #settle}. */
+    void note(LeaseInput input) {
+        engine.step(loop().nowNanos(), input, effects);
+    }
+
+    /** Returns the table of a tree, which replaces the former one. */
+    LeaseTable load(Tree tree) {
+        LeaseTable table = engine.load(tree);
+        note(new LeaseInput.Loaded(table));
+        return table;
+    }
+
+    /** Takes the result of a command. Returns false if the ticket is not one of this driver. */
+    boolean decided(long ticket, Optional<Outcome.Refused> refusal) {
+        if (!submitted.remove(ticket)) return false;
+        note(new LeaseInput.Decided(ticket, refusal));
+        return true;
+    }
+
+    /** The replica is replaced, and forgets its commands. */
+    void abandon() {
+        for (long each : List.copyOf(submitted)) decided(each, Optional.empty());
+    }
+
+    /** The replica has finished a step. */
+    @SuppressWarnings("ReferenceEquality") // runs for each token
+    void settle(boolean isServing) {
+        if (config != group.config()) {
+            config = group.config();
+            note(new LeaseInput.Configured(config));
+        }
+        if (!engine.hasStanding(isServing, group.isQuorate()))
+            note(new LeaseInput.Standing(isServing, group.isQuorate()));
+        proceed();
+    }
+
+    private void proceed() {
+        if (engine.deadlineNanos() == 0) engine.tick(loop().nowNanos(), effects);
+        if (engine.deadlineNanos() >= alarmNanos) return; // each token moves the deadline; waking too early is cheaper
+        if (alarm == null) alarm = loop().newAlarm(this::wake);
+        alarmNanos = engine.deadlineNanos();
+        alarm.setAt(alarmNanos);
+    }
+
+    private void wake() {
+        alarmNanos = Long.MAX_VALUE;
+        engine.tick(loop().nowNanos(), effects);
+        proceed();
+    }
+
+    private void perform(LeaseEffect effect) {
+        if (effect instanceof LeaseEffect.Submit next) loop().execute(() -> submit(next));
+        else host.accept(effect);
+    }
+
+    private void submit(LeaseEffect.Submit next) {
+        submitted.add(next.ticket());
+        replica.accept(new ReplicaInput.Submit(
+                next.ticket(), clock.millis(), NO_TIMEOUT_NANOS, LeaseCodec.encode(next.command())));
+    }
+}

@@ -1,0 +1,291 @@
+package org.quorate.core.store.lease;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.quorate.GroupMember;
+import org.quorate.LockOptions;
+import org.quorate.NodeId;
+import org.quorate.SingletonOptions;
+import org.quorate.core.store.lease.LeaseCommand.Acquire;
+import org.quorate.core.store.lease.LeaseCommand.Delay;
+import org.quorate.core.store.lease.LeaseCommand.Due;
+import org.quorate.core.store.lease.LeaseCommand.End;
+import org.quorate.core.store.lease.LeaseCommand.Freeze;
+import org.quorate.core.store.lease.LeaseCommand.Maintain;
+import org.quorate.core.store.lease.LeaseCommand.Move;
+import org.quorate.core.store.lease.LeaseCommand.Offer;
+import org.quorate.core.store.lease.LeaseCommand.Open;
+import org.quorate.core.store.lease.LeaseCommand.Release;
+import org.quorate.core.store.lease.LeaseCommand.Reset;
+import org.quorate.core.store.lease.LeaseCommand.Started;
+import org.quorate.core.store.replica.ViewId;
+
+/**
+ * The binary form of commands and stored records: the byte {@code 0x4C}, for commands their kind, then the components
+ * of the record in their order. Numbers have 8 bytes, little-endian; flags and kinds one byte. Texts (UTF-8) and lists
+ * begin with their length in 2 bytes.
+ */
+public final class LeaseCodec {
+    /** Differs from the first byte of the tree's commands. */
+    private static final byte FORMAT = 0x4C;
+
+    private static final long MAX_NANOS = Duration.ofDays(1000).toNanos();
+
+    private LeaseCodec() {}
+
+    /** Encodes a command. */
+    public static byte[] encode(LeaseCommand command) {
+        Writer out = new Writer();
+        if (command instanceof Open c) out.kind(1).session(c.session());
+        else if (command instanceof Acquire c)
+            out.kind(2).id(c.id()).terms(c.terms()).flag(c.isTry());
+        else if (command instanceof Offer c)
+            out.kind(3)
+                    .id(c.id())
+                    .terms(c.terms())
+                    .numbers(c.revision())
+                    .placement(c.placement())
+                    .numbers(c.nodes());
+        else if (command instanceof Started c) out.kind(4).id(c.id());
+        else if (command instanceof Release c) out.kind(5).id(c.id()).text(c.failure());
+        else if (command instanceof End c) out.kind(6).numbers(c.session()).view(c.lastEpoch());
+        else if (command instanceof Due c)
+            out.kind(7).text(c.delay().name()).text(c.service()).numbers(c.id(), c.nanos());
+        else if (command instanceof Move c) out.kind(8).text(c.service()).text(c.node());
+        else if (command instanceof Reset c) out.kind(9).text(c.service());
+        else if (command instanceof Maintain c) out.kind(10).text(c.node()).flag(c.on());
+        else out.kind(11).numbers(((Freeze) command).nanos());
+        return out.bytes();
+    }
+
+    /** Decodes a command; empty if it is malformed, newer, or a command of the tree. */
+    public static Optional<LeaseCommand> decode(byte[] bytes) {
+        return decode(bytes, Reader::command);
+    }
+
+    static <T> Optional<T> decode(byte[] bytes, Function<Reader, T> record) {
+        if (bytes.length == 0 || bytes[0] != FORMAT) return Optional.empty();
+        ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(1);
+        try {
+            T value = record.apply(new Reader(in));
+            return in.hasRemaining() ? Optional.empty() : Optional.of(value);
+        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    static final class Writer {
+        private ByteBuffer out =
+                ByteBuffer.allocate(128).order(ByteOrder.LITTLE_ENDIAN).put(FORMAT);
+
+        byte[] bytes() {
+            return Arrays.copyOf(out.array(), out.position());
+        }
+
+        Writer session(Session session) {
+            UUID replica = session.replica();
+            numbers(
+                            session.id(),
+                            session.member().node().value(),
+                            session.member().id())
+                    .text(session.nodeName());
+            numbers(replica.getMostSignificantBits(), replica.getLeastSignificantBits(), session.leaseNanos());
+            return view(session.lastEpoch()).flag(session.isPresent());
+        }
+
+        Writer claim(Claim claim) {
+            return id(claim.id())
+                    .terms(claim.terms())
+                    .numbers(claim.position(), claim.askedMillis(), claim.token(), claim.sinceMillis());
+        }
+
+        Writer service(Service service) {
+            text(service.name()).numbers(service.id(), service.revision()).placement(service.placement());
+            flag(service.isNew())
+                    .numbers(service.target())
+                    .length(service.failures().size());
+            service.failures()
+                    .forEach((session, each) -> numbers(session, each.token()).text(each.message()));
+            return this;
+        }
+
+        Writer controls(Controls controls) {
+            return numbers(controls.freezeNanos(), controls.freezeId()).texts(controls.maintenance());
+        }
+
+        private Writer placement(SingletonOptions.Placement placement) {
+            length(placement.preferred().size());
+            placement.preferred().forEach(this::texts);
+            flag(placement.onlyPreferred()).flag(placement.failBack());
+            return texts(placement.apartFrom()).texts(placement.togetherWith());
+        }
+
+        private Writer id(Claim.Id id) {
+            return numbers(id.session(), id.number());
+        }
+
+        private Writer terms(Claim.Terms terms) {
+            return text(terms.name())
+                    .flag(terms.isAtOnce())
+                    .flag(terms.outlivesProcess())
+                    .text(terms.data());
+        }
+
+        private Writer view(ViewId view) {
+            return numbers(view.ring(), view.change());
+        }
+
+        private Writer texts(List<String> texts) {
+            length(texts.size());
+            texts.forEach(this::text);
+            return this;
+        }
+
+        private Writer text(String text) {
+            byte[] bytes = text.getBytes(UTF_8);
+            length(bytes.length);
+            room(bytes.length).put(bytes);
+            return this;
+        }
+
+        Writer numbers(long... numbers) {
+            for (long each : numbers) room(Long.BYTES).putLong(each);
+            return this;
+        }
+
+        private Writer flag(boolean on) {
+            return kind(on ? 1 : 0);
+        }
+
+        private Writer kind(int kind) {
+            room(1).put((byte) kind);
+            return this;
+        }
+
+        private void length(int length) {
+            room(Short.BYTES).putShort((short) length);
+        }
+
+        private ByteBuffer room(int bytes) {
+            if (out.remaining() < bytes)
+                out = ByteBuffer.allocate(2 * out.capacity() + bytes)
+                        .order(out.order())
+                        .put(out.flip());
+            return out;
+        }
+    }
+
+    record Reader(ByteBuffer in) {
+        private LeaseCommand command() {
+            byte kind = in.get();
+            return switch (kind) {
+                case 1 -> new Open(session());
+                case 2 -> new Acquire(id(), terms(), flag());
+                case 3 -> new Offer(id(), terms(), (int) number(), placement(), (int) number());
+                case 4 -> new Started(id());
+                case 5 -> new Release(id(), text());
+                case 6 -> new End(number(), view());
+                case 7 -> new Due(Delay.valueOf(text()), text(), number(), nanos());
+                case 8 -> new Move(text(), text());
+                case 9 -> new Reset(text());
+                case 10 -> new Maintain(text(), flag());
+                case 11 -> new Freeze(nanos());
+                default -> throw new IllegalArgumentException("command " + kind);
+            };
+        }
+
+        Session session() {
+            return new Session(
+                    number(),
+                    new GroupMember(NodeId.of((int) number()), (int) number()),
+                    text(),
+                    new UUID(number(), number()),
+                    nanos(),
+                    view(),
+                    flag());
+        }
+
+        Claim claim() {
+            return new Claim(id(), terms(), number(), number(), number(), number());
+        }
+
+        Service service() {
+            return new Service(text(), number(), (int) number(), placement(), flag(), number(), failures());
+        }
+
+        private SortedMap<Long, Service.Failure> failures() {
+            SortedMap<Long, Service.Failure> failures = new TreeMap<>();
+            for (int rest = length(); rest > 0; rest--) failures.put(number(), new Service.Failure(number(), text()));
+            return failures;
+        }
+
+        Controls controls() {
+            return new Controls(nanos(), number(), texts());
+        }
+
+        private SingletonOptions.Placement placement() {
+            return new SingletonOptions.Placement(list(this::texts), flag(), flag(), texts(), texts());
+        }
+
+        private Claim.Id id() {
+            return new Claim.Id(number(), number());
+        }
+
+        private Claim.Terms terms() {
+            return new Claim.Terms(text(), flag(), flag(), text());
+        }
+
+        private ViewId view() {
+            return new ViewId(number(), number());
+        }
+
+        private List<String> texts() {
+            return list(this::text);
+        }
+
+        private <T> List<T> list(Supplier<T> element) {
+            List<T> list = new ArrayList<>();
+            for (int rest = length(); rest > 0; rest--) list.add(element.get());
+            return list;
+        }
+
+        private String text() {
+            byte[] bytes = new byte[length()];
+            in.get(bytes);
+            return new String(bytes, UTF_8);
+        }
+
+        private long nanos() {
+            long nanos = number();
+            if (nanos < 0 || nanos > MAX_NANOS) throw new IllegalArgumentException(nanos + " ns");
+            return nanos;
+        }
+
+        long number() {
+            return in.getLong();
+        }
+
+        private boolean flag() {
+            return in.get() != 0;
+        }
+
+        private int length() {
+            int length = Short.toUnsignedInt(in.getShort());
+            if (length > LockOptions.MAX_DATA_BYTES) throw new IllegalArgumentException("length " + length);
+            return length;
+        }
+    }
+}

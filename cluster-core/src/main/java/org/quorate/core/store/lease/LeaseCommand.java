@@ -1,0 +1,56 @@
+package org.quorate.core.store.lease;
+
+import org.quorate.SingletonOptions;
+import org.quorate.core.store.replica.ViewId;
+
+/** A change of the {@link LeaseTable}. Repeating one does no harm. {@link LeaseCodec} has its binary form. */
+public sealed interface LeaseCommand {
+    /** Creates a session, or changes its member or its lease time. Only its own process sends this. */
+    record Open(Session session) implements LeaseCommand {}
+
+    /** Queues a request. If {@code isTry}, it is refused instead of waiting. */
+    record Acquire(Claim.Id id, Claim.Terms terms, boolean isTry) implements LeaseCommand {}
+
+    /** Offers to run a service, which first starts when it has offers of {@code nodes} nodes. */
+    record Offer(Claim.Id id, Claim.Terms terms, int revision, SingletonOptions.Placement placement, int nodes)
+            implements LeaseCommand {}
+
+    /** The holder has started. */
+    record Started(Claim.Id id) implements LeaseCommand {}
+
+    /** Removes a request, waiting or held. {@code failure} says why a service gives up; otherwise it is empty. */
+    record Release(Claim.Id id, String failure) implements LeaseCommand {}
+
+    /** Ends a session, unless it was in an epoch after {@code lastEpoch}. */
+    record End(long session, ViewId lastEpoch) implements LeaseCommand {}
+
+    /**
+     * A delay has passed on some node's clock. Has no effect unless the table still waits for it.
+     *
+     * @param delay its kind
+     * @param service empty for a freeze
+     * @param id tells this delay from earlier ones: a position in the log, a token, or the rank of a better node
+     * @param nanos its length
+     */
+    record Due(Delay delay, String service, long id, long nanos) implements LeaseCommand {}
+
+    /** What happens after a delay. */
+    enum Delay {
+        FIRST_START,
+        RETRY,
+        FAIL_BACK,
+        THAW
+    }
+
+    /** See {@link org.quorate.ServiceAdmin#move}. */
+    record Move(String service, String node) implements LeaseCommand {}
+
+    /** See {@link org.quorate.ServiceAdmin#reset}. */
+    record Reset(String service) implements LeaseCommand {}
+
+    /** See {@link org.quorate.ServiceAdmin#setMaintenance}. */
+    record Maintain(String node, boolean on) implements LeaseCommand {}
+
+    /** See {@link org.quorate.ServiceAdmin#freeze}; 0 thaws. */
+    record Freeze(long nanos) implements LeaseCommand {}
+}

@@ -1,0 +1,41 @@
+package org.quorate.core.store.lease;
+
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.ClusterException.Code;
+import org.quorate.LeaseEnd;
+import org.quorate.LeaseHolder;
+import org.quorate.NodeId;
+
+/** What the {@link LeaseEngine} asks its host to do, in order. */
+public sealed interface LeaseEffect {
+    /** Appends a command to the log, and answers with {@link LeaseInput.Decided}. Tickets are negative. */
+    record Submit(long ticket, LeaseCommand command) implements LeaseEffect {}
+
+    /** All leases of this node that have not ended are valid until this time, which is earlier after a thaw. */
+    record Renewed(long untilNanos) implements LeaseEffect {}
+
+    /** A request has its lock, with more than the stop time left. */
+    record Granted(long number, long token, LeaseTimes times) implements LeaseEffect {}
+
+    /** A request was rejected. */
+    record Refused(long number, Code code, String message) implements LeaseEffect {}
+
+    /** The service of this request has to stop, so that it can move. */
+    record MustMove(long number) implements LeaseEffect {}
+
+    /** A lease has ended although it was not released. */
+    record Lost(long number, LeaseEnd why) implements LeaseEffect {}
+
+    /** The request is not in the table, and never will be again. This is its last effect. */
+    record Gone(long number) implements LeaseEffect {}
+
+    /** These locks have these holders. If {@code isComplete}, all others are free. */
+    record Holders(Map<String, Optional<LeaseHolder>> holders, boolean isComplete) implements LeaseEffect {}
+
+    /** A session of another node has ended. */
+    record Fenced(NodeId node) implements LeaseEffect {}
+
+    /** Answers {@link LeaseInput.Close}: nothing more can be done. */
+    record Closed() implements LeaseEffect {}
+}

@@ -1,0 +1,301 @@
+package org.quorate.core.store.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException.Code;
+import org.quorate.LeaseEnd;
+import org.quorate.LeaseHolder;
+import org.quorate.LockOptions;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.engine.Effects;
+import org.quorate.engine.Engine;
+
+/**
+ * One node's part of the leases: keeps its session open, renews its leases with the ring's token, and ends the sessions
+ * of nodes that have been away for longer than their leases can last. Confined to the event loop.
+ *
+ * <p>{@link #step} only takes note of an input and ends leases; {@link #tick} acts. So the host can pass on all results
+ * of a batch of log entries before the engine compares its requests with the table.
+ *
+ * <p>Tests override the package-private rules, to show that a violation is found.
+ */
+public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final Predicate<LockOptions> AT_ONCE = options -> options.takeover() == LockOptions.Takeover.AT_ONCE;
+
+    private final NodeId self;
+    private final long id;
+    private final Optional<Duration> leaseTime;
+    private final Contacts contacts;
+    private final Outbox outbox = new Outbox();
+    private final Timers timers = new Timers(outbox);
+    private final OwnClaims claims;
+
+    private ClusterConfig config;
+    private LeaseTimes times;
+    private LeaseTable table = new LeaseTable(Tree.EMPTY);
+    private LeaseInput.@Nullable Joined joined;
+    private boolean isServing;
+    private boolean isQuorate;
+    private boolean hasNews;
+    /** The table's delays when the timers were set; null if they have to be set again. */
+    private @Nullable Set<LeaseCommand.Due> timed;
+
+    /** From when the present lease counts. */
+    private long renewedNanos = Contacts.NONE;
+    /** When the leases end; {@link #NEVER} if they have, or there was no renewal yet. */
+    private long expiryNanos = NEVER;
+
+    private long longestGapNanos;
+    /** The lease time of the {@link LeaseCommand.Open} that is under way; {@link #NEVER} if there is none. */
+    private long openingNanos = NEVER;
+
+    private boolean isClosing;
+
+    /**
+     * Creates the engine of one process.
+     *
+     * @param session random, not 0
+     * @param leaseTime empty for the default
+     */
+    public LeaseEngine(NodeId self, long session, ClusterConfig config, Optional<Duration> leaseTime) {
+        this(self, session, config, leaseTime, new Contacts());
+    }
+
+    LeaseEngine(NodeId self, long session, ClusterConfig config, Optional<Duration> leaseTime, Contacts contacts) {
+        this.self = self;
+        this.id = session;
+        this.leaseTime = leaseTime;
+        this.contacts = contacts;
+        this.config = config;
+        times = LeaseTimes.of(config, leaseTime);
+        claims = new OwnClaims(session, outbox);
+    }
+
+    /** Reads the table of a tree. */
+    public LeaseTable load(Tree tree) {
+        return new LeaseTable(tree);
+    }
+
+    /** Returns a description of the table. */
+    public LeaseReport report() {
+        return new LeaseReport(table.records);
+    }
+
+    /** Returns the times of this node. */
+    public LeaseTimes times() {
+        return times;
+    }
+
+    /** Returns the time since the last renewal; empty if there was none. */
+    public Optional<Duration> renewalAge(long nowNanos) {
+        return renewedNanos == Contacts.NONE
+                ? Optional.empty()
+                : Optional.of(Duration.ofNanos(nowNanos - renewedNanos));
+    }
+
+    /** Returns the greatest age that a renewal had when the next one came. */
+    public Duration longestRenewalAge() {
+        return Duration.ofNanos(longestGapNanos);
+    }
+
+    @Override
+    public void step(long nowNanos, LeaseInput input, Effects<LeaseEffect> out) {
+        hasNews = true;
+        expire(nowNanos, out);
+        if (input instanceof LeaseInput.Token token) contacts.tokenAccepted(token.atNanos());
+        else if (input instanceof LeaseInput.Changed changed) onChanged(changed.change(), out);
+        else if (input instanceof LeaseInput.Decided decided) outbox.decided(decided);
+        else if (input instanceof LeaseInput.Acquire asked) onAcquire(asked, out);
+        else if (input instanceof LeaseInput.Release release) claims.release(release.number(), release.failure(), out);
+        else if (input instanceof LeaseInput.Started started) claims.started(started.number());
+        else if (input instanceof LeaseInput.Standing standing) onStanding(standing, out);
+        else if (input instanceof LeaseInput.Configured now) onConfigured(now.config());
+        else if (input instanceof LeaseInput.Close) onClose(out);
+        else onInterruption(nowNanos, input, out);
+    }
+
+    /** After each of these inputs, the engine waits for a new {@link LeaseInput.Standing}. */
+    private void onInterruption(long nowNanos, LeaseInput input, Effects<LeaseEffect> out) {
+        isServing = false;
+        timed = null;
+        if (input instanceof LeaseInput.View view) contacts.viewInstalled(nowNanos, view.id(), view.members());
+        else if (input instanceof LeaseInput.OrderEnded) contacts.orderEnded();
+        else if (input instanceof LeaseInput.Joined now) joined = now;
+        else if (input instanceof LeaseInput.Loaded loaded) onLoaded(loaded.table(), out);
+        else if (input instanceof LeaseInput.Left) {
+            contacts.left();
+            giveUpAtOnce(out);
+        }
+    }
+
+    /** Whether the engine already has this {@link LeaseInput.Standing}. */
+    public boolean hasStanding(boolean serving, boolean quorate) {
+        return serving == isServing && quorate == isQuorate;
+    }
+
+    private void onStanding(LeaseInput.Standing standing, Effects<LeaseEffect> out) {
+        isServing = standing.isServing();
+        isQuorate = standing.isQuorate();
+        if (!isQuorate) giveUpAtOnce(out);
+    }
+
+    void giveUpAtOnce(Effects<LeaseEffect> out) {
+        claims.lose(AT_ONCE, LeaseEnd.TAKEN_OVER, out);
+    }
+
+    private void onConfigured(ClusterConfig changed) {
+        config = changed;
+        times = LeaseTimes.of(changed, leaseTime);
+    }
+
+    private void onAcquire(LeaseInput.Acquire asked, Effects<LeaseEffect> out) {
+        Optional<String> problem = times.problem(asked.options());
+        if (problem.isEmpty()) {
+            claims.add(asked);
+            return;
+        }
+        out.add(new LeaseEffect.Refused(asked.number(), Code.CONFIGURATION_INVALID, problem.get()));
+        out.add(new LeaseEffect.Gone(asked.number()));
+    }
+
+    private void onChanged(LeaseChange change, Effects<LeaseEffect> out) {
+        claims.changed(change.claims(), table.records, out);
+        out.add(new LeaseEffect.Holders(change.holders(), false));
+        for (NodeId each : change.fenced()) if (!each.equals(self)) out.add(new LeaseEffect.Fenced(each));
+    }
+
+    private void onLoaded(LeaseTable loaded, Effects<LeaseEffect> out) {
+        LeaseRecords before = table.records;
+        table = loaded;
+        claims.allChanged(loaded.records, out);
+        Map<String, Optional<LeaseHolder>> holders = new TreeMap<>();
+        for (Claim each : loaded.records.holders())
+            holders.put(each.name(), Optional.of(loaded.records.describe(each)));
+        out.add(new LeaseEffect.Holders(holders, true));
+        if (loaded.records.lastToken() == 0) return; // an empty replica knows nothing about the sessions
+        for (Session each : before.sessions())
+            if (loaded.records.session(each.id()) == null
+                    && !each.member().node().equals(self))
+                out.add(new LeaseEffect.Fenced(each.member().node()));
+    }
+
+    private void onClose(Effects<LeaseEffect> out) {
+        isClosing = true;
+        if (mayAct() && claims.haveAllEnded())
+            outbox.submit(new LeaseCommand.End(id, contacts.view()), out, refusal -> {});
+    }
+
+    @Override
+    public long deadlineNanos() {
+        if (hasNews) return 0;
+        return Math.min(expiryNanos, mayAct() ? timers.deadlineNanos() : NEVER);
+    }
+
+    @Override
+    public void tick(long nowNanos, Effects<LeaseEffect> out) {
+        hasNews = false;
+        expire(nowNanos, out);
+        Session own = table.records.session(id);
+        boolean isRenewed = own != null && mayRenew(own) && renew(nowNanos, own, out);
+        if (mayAct()) {
+            if (!isClosing) open(nowNanos, own, out);
+            claims.reconcile(table.records, config.nodes().size(), out);
+            if (isRenewed && expiryNanos != NEVER) claims.grant(table.records, times, expiryNanos - nowNanos, out);
+            watchTable(nowNanos, out);
+        }
+        if (isClosing && (outbox.isEmpty() || !isQuorate)) out.add(new LeaseEffect.Closed());
+    }
+
+    private boolean mayAct() {
+        return isServing && isQuorate;
+    }
+
+    // the own session
+
+    /** Every later log has to know that this session was in this epoch. */
+    boolean mayRenew(Session own) {
+        return mayAct() && isCurrent(own);
+    }
+
+    private boolean isCurrent(Session own) {
+        return own.lastEpoch().equals(contacts.view())
+                && own.member().equals(requireNonNull(joined).member());
+    }
+
+    /** A longer lease time counts when it is committed, a shorter one before it is sent. */
+    private boolean renew(long nowNanos, Session own, Effects<LeaseEffect> out) {
+        long proof = contacts.proofNanos();
+        if (proof == Contacts.NONE) return false;
+        if (renewedNanos != Contacts.NONE) longestGapNanos = Math.max(longestGapNanos, nowNanos - renewedNanos);
+        renewedNanos = proof;
+        expireAt(nowNanos, proof + Math.min(own.leaseNanos(), openingNanos), out);
+        return true;
+    }
+
+    private void expireAt(long nowNanos, long untilNanos, Effects<LeaseEffect> out) {
+        if (untilNanos == expiryNanos) return;
+        expiryNanos = untilNanos;
+        out.add(new LeaseEffect.Renewed(untilNanos));
+        expire(nowNanos, out);
+    }
+
+    void expire(long nowNanos, Effects<LeaseEffect> out) {
+        if (nowNanos < expiryNanos) return;
+        expiryNanos = NEVER;
+        claims.lose(options -> true, LeaseEnd.EXPIRED, out);
+    }
+
+    private void open(long nowNanos, @Nullable Session own, Effects<LeaseEffect> out) {
+        if (openingNanos != NEVER || (own == null && claims.isEmpty())) return;
+        long wanted = Math.max(times.leaseNanos(), table.records.controls().freezeNanos());
+        boolean isCurrent = own != null && isCurrent(own);
+        // A session that returns from a long absence renews first: a shorter time would end its leases.
+        if (own != null && (!isCurrent || renewedNanos != contacts.proofNanos()))
+            wanted = Math.max(wanted, own.leaseNanos());
+        if (own != null && isCurrent && own.leaseNanos() == wanted) return;
+        openingNanos = wanted;
+        if (expiryNanos != NEVER) expireAt(nowNanos, Math.min(expiryNanos, renewedNanos + wanted), out);
+        LeaseInput.Joined as = requireNonNull(joined);
+        String name = config.node(self).map(NodeConfig::displayName).orElseGet(self::toString);
+        Session session = new Session(id, as.member(), name, as.replica(), wanted, contacts.view(), true);
+        outbox.submit(new LeaseCommand.Open(session), out, refusal -> openingNanos = NEVER);
+    }
+
+    // the other sessions, and the services
+
+    @SuppressWarnings("ReferenceEquality") // the table replaces the set whenever sessions or services change
+    private void watchTable(long nowNanos, Effects<LeaseEffect> out) {
+        if (timed != table.delays()) {
+            timed = table.delays();
+            Map<LeaseCommand, Long> ends = new LinkedHashMap<>();
+            for (Session each : table.records.sessions())
+                if (each.id() != id && !contacts.isPresent(each))
+                    ends.put(
+                            new LeaseCommand.End(each.id(), each.lastEpoch()),
+                            isDead(each) ? nowNanos : contacts.expiryNanos(each));
+            timers.set(nowNanos, ends, timed);
+            claims.findMoves(report(), out);
+        }
+        timers.fire(nowNanos, out);
+    }
+
+    /** This process has locked the session's data directory, so its process has ended, and with it all its effects. */
+    boolean isDead(Session absent) {
+        return absent.member().node().equals(self)
+                && absent.replica().equals(requireNonNull(joined).replica())
+                && table.records.claimsOf(absent.id()).stream()
+                        .noneMatch(each -> each.terms().outlivesProcess());
+    }
+}

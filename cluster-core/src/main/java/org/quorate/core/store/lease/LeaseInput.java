@@ -1,0 +1,65 @@
+package org.quorate.core.store.lease;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.quorate.ClusterConfig;
+import org.quorate.GroupMember;
+import org.quorate.LockOptions;
+import org.quorate.SingletonOptions;
+import org.quorate.core.store.replica.ViewId;
+import org.quorate.core.store.tree.Outcome;
+
+/** An event that the {@link LeaseEngine} handles. */
+public sealed interface LeaseInput {
+    /** The token of an operational ring was accepted. */
+    record Token(long atNanos) implements LeaseInput {}
+
+    /** This node joins the group of the store as {@code member}. */
+    record Joined(GroupMember member, UUID replica) implements LeaseInput {}
+
+    /** The group of the store has these members. */
+    record View(ViewId id, List<GroupMember> members) implements LeaseInput {}
+
+    /** The order of the ring has ended. */
+    record OrderEnded() implements LeaseInput {}
+
+    /** This node has left the group of the store. */
+    record Left() implements LeaseInput {}
+
+    /** Whether the epoch of the present view is committed and applied here, and whether this node has quorum. */
+    record Standing(boolean isServing, boolean isQuorate) implements LeaseInput {}
+
+    /** The configuration has changed. */
+    record Configured(ClusterConfig config) implements LeaseInput {}
+
+    /** The table was read from the disk, or received from another replica. */
+    record Loaded(LeaseTable table) implements LeaseInput {}
+
+    /** An entry of the log has changed the table. */
+    record Changed(LeaseChange change) implements LeaseInput {}
+
+    /** A {@link LeaseEffect.Submit} is no longer under way. Without a refusal, the table shows what it did. */
+    record Decided(long ticket, Optional<Outcome.Refused> refusal) implements LeaseInput {}
+
+    /**
+     * The application asks for a lock.
+     *
+     * @param number names the request; never used again
+     * @param name of the lock
+     * @param options of the lease
+     * @param isTry whether it is refused with {@code REFUSED} if the lock is held
+     * @param service present if this is an offer to run a service
+     */
+    record Acquire(long number, String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service)
+            implements LeaseInput {}
+
+    /** The service of this request has started. */
+    record Started(long number) implements LeaseInput {}
+
+    /** Gives a lock back or withdraws a request. {@code failure} says why a service gives up, or is empty. */
+    record Release(long number, String failure) implements LeaseInput {}
+
+    /** The node stops. Ends the session if all requests were released. */
+    record Close() implements LeaseInput {}
+}

@@ -1,0 +1,278 @@
+package org.quorate.core.store.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException.Code;
+import org.quorate.GroupMember;
+import org.quorate.core.store.lease.LeaseCommand.Due;
+import org.quorate.core.store.replica.ViewId;
+import org.quorate.core.store.tree.Outcome.Refused;
+import org.quorate.core.store.tree.Tree;
+
+/**
+ * Who holds which lock. Changes only with committed entries of the log and has no clock, so it is the same on all
+ * replicas. A release and the next grant are one step. Confined to the event loop.
+ *
+ * <p>Tests override the package-private rules, to show that a violation is found.
+ */
+public class LeaseTable {
+    /** Maximum number of requests that wait or are held. */
+    public static final int MAX_CLAIMS = 20_000;
+
+    static final int MAX_LOCKS = 10_000;
+    static final int MAX_WAITING = 1000;
+    static final int MAX_SERVICES = 1000;
+    static final int MAX_BYTES = 8 << 20;
+    private static final int MAX_MAINTENANCE = 200;
+
+    /** The request is sent again when its session is open. */
+    static final Refused NO_SESSION = new Refused(Code.NOT_A_MEMBER, "", "the session is not open");
+
+    final LeaseRecords records;
+    private Set<Due> delays = Set.of();
+    /** The locks whose claims the present entry has changed. */
+    private final SortedSet<String> touched = new TreeSet<>();
+
+    /** Reads the table from the entries of {@code tree}. */
+    public LeaseTable(Tree tree) {
+        records = new LeaseRecords(tree);
+        findDelays(new Scheduler(records));
+    }
+
+    /** Returns what has changed since the last call. The caller writes it to the tree. */
+    public LeaseChange takeChange() {
+        return records.takeChange();
+    }
+
+    /** Returns the delays that every node measures. The same object until they may have changed. */
+    Set<Due> delays() {
+        return delays;
+    }
+
+    /** An epoch begins. Absent sessions leave all queues, and lose the locks that are taken over at once. */
+    public void begin(ViewId epoch, List<GroupMember> members) {
+        if (records.sessions().isEmpty()) return;
+        for (Session each : List.copyOf(records.sessions())) {
+            if (members.contains(each.member())) {
+                records.put(each.seenIn(epoch, true));
+            } else if (each.isPresent()) {
+                records.put(each.seenIn(each.lastEpoch(), false));
+                for (Claim claim : records.claimsOf(each.id()))
+                    if (!claim.isHeld() || claim.terms().isAtOnce()) remove(claim);
+            }
+        }
+        settle(0, true);
+    }
+
+    /**
+     * Applies a command. Returns why nothing has changed, or empty.
+     *
+     * @param timeMillis the wall clock of its sender
+     */
+    public Optional<Refused> apply(long position, long timeMillis, LeaseCommand command) {
+        Refused refused = perform(position, timeMillis, command);
+        boolean isOfOneLock = command instanceof LeaseCommand.Acquire
+                || command instanceof LeaseCommand.Release
+                || command instanceof LeaseCommand.Started;
+        if (refused == null) settle(timeMillis, !isOfOneLock);
+        return Optional.ofNullable(refused);
+    }
+
+    private @Nullable Refused perform(long position, long timeMillis, LeaseCommand command) {
+        if (command instanceof LeaseCommand.Acquire c)
+            return acquire(new Claim(c.id(), c.terms(), position, timeMillis, 0, 0), c.isTry());
+        if (command instanceof LeaseCommand.Offer c)
+            return offer(new Claim(c.id(), c.terms(), position, timeMillis, 0, 0), c);
+        if (command instanceof LeaseCommand.Move c) return move(c.service(), c.node());
+        if (command instanceof LeaseCommand.Reset c) return reset(c.service());
+        if (command instanceof LeaseCommand.Maintain c) return maintain(c.node(), c.on());
+        if (command instanceof LeaseCommand.Release c) release(c.id(), c.failure());
+        else if (command instanceof LeaseCommand.Open c) open(c.session());
+        else if (command instanceof LeaseCommand.Started c) started(c.id(), timeMillis);
+        else if (command instanceof LeaseCommand.End c) end(c.session(), c.lastEpoch());
+        else if (command instanceof LeaseCommand.Freeze c) freeze(c.nanos(), position);
+        else if (command instanceof Due c && delays.contains(c)) due(c);
+        return null;
+    }
+
+    // sessions
+
+    /** The command may have been sent in an earlier epoch, but a session's last epoch never goes back. */
+    private void open(Session session) {
+        Session old = records.session(session.id());
+        boolean isLate = old != null && old.lastEpoch().compareTo(session.lastEpoch()) > 0;
+        records.put(isLate ? session.seenIn(requireNonNull(old).lastEpoch(), true) : session);
+    }
+
+    void end(long id, ViewId lastEpoch) {
+        Session session = records.session(id);
+        if (session == null || !session.lastEpoch().equals(lastEpoch)) return;
+        records.claimsOf(id).forEach(this::remove);
+        records.remove(session);
+        for (Service each : List.copyOf(records.services())) records.put(each.withFailures(all -> all.remove(id)));
+    }
+
+    // locks
+
+    private @Nullable Refused acquire(Claim claim, boolean isTry) {
+        String name = claim.name();
+        if (records.claim(claim.id()) != null) return null;
+        if (records.service(name) != null) return refused(Code.CONFLICT, name, "is a singleton; choose another name");
+        if (isTry && records.holder(name) != null) return refused(Code.REFUSED, name, "is held");
+        if (records.holder(name) == null && records.holders().size() >= MAX_LOCKS)
+            return full(name, MAX_LOCKS + " locks");
+        return enqueue(claim);
+    }
+
+    private @Nullable Refused enqueue(Claim claim) {
+        Session session = records.session(claim.session());
+        if (session == null || !session.isPresent()) return NO_SESSION;
+        if (records.queue(claim.name()).size() >= MAX_WAITING)
+            return full(claim.name(), MAX_WAITING + " requests that wait for it");
+        if (records.claimCount() >= MAX_CLAIMS) return full(claim.name(), MAX_CLAIMS + " requests");
+        if (records.bytes() >= MAX_BYTES) return full(claim.name(), MAX_BYTES + " bytes of names and data");
+        records.put(claim);
+        touched.add(claim.name());
+        return null;
+    }
+
+    private void started(Claim.Id id, long timeMillis) {
+        Claim claim = records.claim(id);
+        if (claim != null && claim.isHeld()) records.put(claim.held(claim.token(), Math.max(1, timeMillis)));
+    }
+
+    void release(Claim.Id id, String failure) {
+        Claim claim = records.claim(id);
+        if (claim == null) return;
+        remove(claim);
+        Service service = records.service(claim.name());
+        if (service != null && !failure.isEmpty())
+            records.put(
+                    service.withFailures(all -> all.put(id.session(), new Service.Failure(claim.token(), failure))));
+    }
+
+    private void remove(Claim claim) {
+        records.remove(claim);
+        touched.add(claim.name());
+    }
+
+    /** Gives free locks to their next holders. */
+    private void settle(long timeMillis, boolean concernsServices) {
+        boolean mustPlace = concernsServices;
+        for (String name : touched) {
+            Service service = records.service(name);
+            mustPlace |= service != null;
+            if (records.holder(name) != null) continue;
+            Collection<Claim> queue = records.queue(name);
+            if (service == null && !queue.isEmpty()) grant(next(queue), timeMillis);
+            else if (service != null && queue.isEmpty()) records.remove(service);
+        }
+        touched.clear();
+        if (!mustPlace) return;
+        Scheduler scheduler = new Scheduler(records);
+        scheduler.place(offer -> grant(offer, 0));
+        findDelays(scheduler);
+    }
+
+    Claim next(Collection<Claim> queue) {
+        return queue.iterator().next();
+    }
+
+    private void grant(Claim claim, long sinceMillis) {
+        records.put(claim.held(nextToken(claim.askedMillis() * 1000), sinceMillis));
+    }
+
+    /** The clock keeps the tokens growing when the counter is lost with the store. */
+    long nextToken(long clockMicros) {
+        return Math.max(records.lastToken() + 1, clockMicros);
+    }
+
+    // services
+
+    private @Nullable Refused offer(Claim claim, LeaseCommand.Offer offer) {
+        String name = claim.name();
+        if (records.claim(claim.id()) != null) return null;
+        Service service = records.service(name);
+        if (service == null) {
+            if (records.holder(name) != null) return refused(Code.CONFLICT, name, "is a lock; choose another name");
+            if (records.services().size() >= MAX_SERVICES) return full(name, MAX_SERVICES + " services");
+            service =
+                    new Service(name, claim.position(), offer.revision(), offer.placement(), true, 0, new TreeMap<>());
+        } else if (offer.revision() > service.revision()) {
+            service = service.revised(offer.revision(), offer.placement());
+        } else if (offer.revision() == service.revision() && !offer.placement().equals(service.placement())) {
+            return refused(
+                    Code.CONFLICT,
+                    name,
+                    "has " + service.placement() + " in revision " + service.revision() + ", but this node offers "
+                            + offer.placement() + "; raise the revision");
+        }
+        Refused refused = enqueue(claim);
+        if (refused != null) return refused;
+        long nodes = records.queue(name).stream().map(Claim::session).distinct().count();
+        records.put(nodes >= offer.nodes() ? service.ready() : service);
+        return null;
+    }
+
+    private @Nullable Refused move(String name, String node) {
+        if (records.service(name) == null) return unknown(name);
+        return new Scheduler(records)
+                .move(name, node)
+                .map(why -> refused(Code.REFUSED, name, "cannot move: " + why))
+                .orElse(null);
+    }
+
+    private @Nullable Refused reset(String name) {
+        Service service = records.service(name);
+        if (service == null) return unknown(name);
+        records.put(service.withFailures(Map::clear));
+        return null;
+    }
+
+    private @Nullable Refused maintain(String node, boolean on) {
+        Controls old = records.controls();
+        SortedSet<String> nodes = new TreeSet<>(old.maintenance());
+        if (on) nodes.add(node);
+        else nodes.remove(node);
+        if (nodes.size() > MAX_MAINTENANCE) return full(node, MAX_MAINTENANCE + " nodes in maintenance");
+        records.put(new Controls(old.freezeNanos(), old.freezeId(), List.copyOf(nodes)));
+        return null;
+    }
+
+    private void freeze(long nanos, long position) {
+        records.put(new Controls(nanos, position, records.controls().maintenance()));
+    }
+
+    private void due(Due due) {
+        if (due.delay() == LeaseCommand.Delay.THAW) freeze(0, 0);
+        else new Scheduler(records).due(due);
+    }
+
+    private void findDelays(Scheduler scheduler) {
+        delays = scheduler.delays();
+        Controls controls = records.controls();
+        if (controls.freezeNanos() > 0)
+            delays.add(new Due(LeaseCommand.Delay.THAW, "", controls.freezeId(), controls.freezeNanos()));
+    }
+
+    private static Refused unknown(String name) {
+        return refused(Code.NOT_FOUND, name, "is not offered by any node; see 'quorate services ls'");
+    }
+
+    private static Refused full(String name, String limit) {
+        return refused(Code.QUEUE_FULL, name, "is rejected: the cluster already has " + limit);
+    }
+
+    private static Refused refused(Code code, String name, String problem) {
+        return new Refused(code, "", '"' + name + "\" " + problem);
+    }
+}

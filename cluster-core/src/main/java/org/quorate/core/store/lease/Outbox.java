@@ -1,0 +1,35 @@
+package org.quorate.core.store.lease;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.core.store.tree.Outcome;
+import org.quorate.engine.Effects;
+
+/** The commands of this node that are under way. */
+final class Outbox {
+    /** Further requests wait, so that a burst does not overrun the disks. */
+    private static final int WINDOW = 1024;
+
+    private final Map<Long, Consumer<Optional<Outcome.Refused>>> open = new HashMap<>();
+    private long lastTicket;
+
+    void submit(LeaseCommand command, Effects<LeaseEffect> out, Consumer<Optional<Outcome.Refused>> decided) {
+        open.put(--lastTicket, decided);
+        out.add(new LeaseEffect.Submit(lastTicket, command));
+    }
+
+    void decided(LeaseInput.Decided result) {
+        Consumer<Optional<Outcome.Refused>> action = open.remove(result.ticket());
+        if (action != null) action.accept(result.refusal());
+    }
+
+    boolean hasRoom() {
+        return open.size() < WINDOW;
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+}

@@ -1,0 +1,207 @@
+package org.quorate.core.store.lease;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.LeaseEnd;
+import org.quorate.LockOptions;
+import org.quorate.SingletonOptions;
+import org.quorate.core.store.tree.Outcome;
+import org.quorate.engine.Effects;
+
+/**
+ * The requests of this node's application. Compares each with the table and sends what is missing, one command at a
+ * time. So it does not matter whether a command was lost, or a request was dropped while the node was away.
+ */
+final class OwnClaims {
+    private static final class Request {
+        final LeaseInput.Acquire asked;
+        /** 0 until the application has the lease. */
+        long token;
+
+        boolean hasStarted;
+        boolean mustMove;
+        boolean hasEnded;
+        boolean wasSent;
+        boolean isUnderWay;
+        String failure = "";
+        Optional<Outcome.Refused> refusal = Optional.empty();
+
+        Request(LeaseInput.Acquire asked) {
+            this.asked = asked;
+            hasStarted = asked.service().isEmpty();
+        }
+
+        long number() {
+            return asked.number();
+        }
+
+        boolean isHeld() {
+            return token != 0 && !hasEnded;
+        }
+    }
+
+    private final long session;
+    private final Outbox outbox;
+    /** By number. The host limits their count. */
+    private final SortedMap<Long, Request> requests = new TreeMap<>();
+    /** Those that may differ from the table, in the order of the application's calls. */
+    private final Set<Request> unchecked = new LinkedHashSet<>();
+    /** Those that hold their lock in the table, but need a renewal before the application gets it. */
+    private final Set<Request> unrenewed = new LinkedHashSet<>();
+
+    private final Set<Request> runningServices = new LinkedHashSet<>();
+
+    OwnClaims(long session, Outbox outbox) {
+        this.session = session;
+        this.outbox = outbox;
+    }
+
+    boolean isEmpty() {
+        return requests.isEmpty();
+    }
+
+    boolean haveAllEnded() {
+        return requests.values().stream().allMatch(each -> each.hasEnded);
+    }
+
+    void add(LeaseInput.Acquire asked) {
+        Request request = new Request(asked);
+        requests.put(asked.number(), request);
+        unchecked.add(request);
+    }
+
+    void started(long number) {
+        Request request = requests.get(number);
+        if (request == null) return;
+        request.hasStarted = true;
+        unchecked.add(request);
+    }
+
+    void release(long number, String failure, Effects<LeaseEffect> out) {
+        Request request = requests.get(number);
+        if (request == null || request.hasEnded) return;
+        request.failure = failure;
+        end(request);
+        if (!request.wasSent) forget(request, out);
+    }
+
+    /** Ends the leases with such options. */
+    void lose(Predicate<LockOptions> which, LeaseEnd why, Effects<LeaseEffect> out) {
+        for (Request each : requests.values())
+            if (each.isHeld() && which.test(each.asked.options())) lose(each, why, out);
+    }
+
+    private void lose(Request request, LeaseEnd why, Effects<LeaseEffect> out) {
+        end(request);
+        out.add(new LeaseEffect.Lost(request.number(), why));
+    }
+
+    private void end(Request request) {
+        request.hasEnded = true;
+        runningServices.remove(request);
+        unrenewed.remove(request);
+        unchecked.remove(request); // behind the service's next offer
+        unchecked.add(request);
+    }
+
+    private void forget(Request request, Effects<LeaseEffect> out) {
+        requests.remove(request.number());
+        unchecked.remove(request);
+        unrenewed.remove(request);
+        out.add(new LeaseEffect.Gone(request.number()));
+    }
+
+    void changed(Set<Claim.Id> claims, LeaseRecords records, Effects<LeaseEffect> out) {
+        for (Claim.Id id : claims) {
+            Request request = id.session() == session ? requests.get(id.number()) : null;
+            if (request != null) changed(request, records, out);
+        }
+    }
+
+    void allChanged(LeaseRecords records, Effects<LeaseEffect> out) {
+        for (Request each : requests.values()) changed(each, records, out);
+    }
+
+    private void changed(Request request, LeaseRecords records, Effects<LeaseEffect> out) {
+        unchecked.add(request);
+        if (request.isHeld() && records.claim(id(request)) == null) lose(request, LeaseEnd.TAKEN_OVER, out);
+    }
+
+    void findMoves(LeaseReport table, Effects<LeaseEffect> out) {
+        for (Request each : runningServices) findMove(each, table, out);
+    }
+
+    private static void findMove(Request request, LeaseReport table, Effects<LeaseEffect> out) {
+        if (request.mustMove || !table.isMoving(request.asked.name())) return;
+        request.mustMove = true;
+        out.add(new LeaseEffect.MustMove(request.number()));
+    }
+
+    /** Sends what is missing. Only while the store serves. */
+    void reconcile(LeaseRecords records, int listedNodes, Effects<LeaseEffect> out) {
+        while (!unchecked.isEmpty() && outbox.hasRoom()) {
+            Request next = unchecked.iterator().next();
+            unchecked.remove(next);
+            if (!next.isUnderWay) reconcile(next, records.claim(id(next)), listedNodes, out);
+        }
+    }
+
+    private void reconcile(Request request, @Nullable Claim claim, int listedNodes, Effects<LeaseEffect> out) {
+        if (claim == null) {
+            request.refusal.ifPresent(
+                    why -> out.add(new LeaseEffect.Refused(request.number(), why.code(), why.message())));
+            if (request.hasEnded || request.refusal.isPresent()) forget(request, out);
+            else submit(request, command(request, listedNodes), out);
+        } else if (request.hasEnded) {
+            submit(request, new LeaseCommand.Release(claim.id(), request.failure), out);
+        } else if (claim.isHeld() && request.token == 0) {
+            unrenewed.add(request);
+        } else if (claim.isHeld() && claim.sinceMillis() == 0 && request.hasStarted) {
+            submit(request, new LeaseCommand.Started(claim.id()), out);
+        }
+    }
+
+    /** Passes granted locks to the application, unless it would have to stop at once. */
+    void grant(LeaseRecords records, LeaseTimes times, long remainingNanos, Effects<LeaseEffect> out) {
+        if (unrenewed.isEmpty()) return;
+        for (Request each : List.copyOf(unrenewed)) {
+            if (remainingNanos <= times.stopNanos(each.asked.options())) continue;
+            unrenewed.remove(each);
+            Claim claim = records.claim(id(each));
+            if (claim == null || !claim.isHeld()) continue;
+            each.token = claim.token();
+            unchecked.add(each);
+            out.add(new LeaseEffect.Granted(each.number(), claim.token(), times));
+            if (each.asked.service().isPresent()) runningServices.add(each);
+            findMove(each, new LeaseReport(records), out);
+        }
+    }
+
+    private LeaseCommand command(Request request, int listedNodes) {
+        LeaseInput.Acquire asked = request.asked;
+        Claim.Terms terms = Claim.Terms.of(asked.name(), asked.options());
+        if (asked.service().isEmpty()) return new LeaseCommand.Acquire(id(request), terms, asked.isTry());
+        SingletonOptions service = asked.service().get();
+        return new LeaseCommand.Offer(id(request), terms, service.revision(), service.placement(), listedNodes);
+    }
+
+    private void submit(Request request, LeaseCommand command, Effects<LeaseEffect> out) {
+        request.wasSent = true;
+        request.isUnderWay = true;
+        outbox.submit(command, out, refusal -> {
+            request.isUnderWay = false;
+            request.refusal = refusal.filter(why -> !why.equals(LeaseTable.NO_SESSION));
+            unchecked.add(request);
+        });
+    }
+
+    private Claim.Id id(Request request) {
+        return new Claim.Id(session, request.number());
+    }
+}

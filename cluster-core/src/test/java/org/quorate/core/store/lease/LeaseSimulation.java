@@ -1,0 +1,203 @@
+package org.quorate.core.store.lease;
+
+import static org.quorate.core.store.lease.LeaseWorld.MILLI;
+import static org.quorate.core.store.lease.LeaseWorld.SECOND;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.quorate.ClusterConfig;
+import org.quorate.LockOptions;
+import org.quorate.SingletonOptions;
+import org.quorate.core.store.lease.LeaseWorld.App;
+import org.quorate.core.store.lease.LeaseWorld.Request;
+import org.quorate.sim.FaultPlan;
+import org.quorate.sim.LinkQuality;
+import org.quorate.sim.Simulation;
+
+/**
+ * One random history of a {@link LeaseWorld}: locks and services under faults that outlast a lease, with clocks at
+ * their limits. Afterwards each lock has to get a holder (L5), each service has to run, and nothing may be left behind.
+ */
+final class LeaseSimulation {
+    private static final long FAULT_NANOS = 9 * SECOND;
+    private static final long FREEZE_NANOS = 3 * SECOND;
+    private static final List<String> LOCKS = List.of("a", "b");
+
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final LeaseWorld world;
+    private final boolean losesStore;
+    private final boolean hasServices;
+    private boolean isEnding;
+
+    LeaseSimulation(long seed, PlantedFault fault) {
+        simulation = new Simulation(seed);
+        random = simulation.random("leases");
+        losesStore = oneIn(20);
+        hasServices = oneIn(3);
+        int ppm = fault == PlantedFault.BAD_CLOCKS ? 30_000 : 20_000;
+        world = new LeaseWorld(simulation, config(), node -> oneIn(2) ? ppm : -ppm, losesStore, fault);
+        world.onStart = this::start;
+        if (oneIn(3)) world.onSend = this::delayEnd;
+    }
+
+    private ClusterConfig config() {
+        int[] votes = new int[new int[] {2, 3, 3, 3, 3, 4, 5}[random.nextInt(7)]];
+        Arrays.fill(votes, 1);
+        if (votes.length == 2)
+            return LeaseWorld.config(300, votes).quorumOption("two_node", "1").build();
+        if (oneIn(10)) votes[0] = votes.length;
+        return LeaseWorld.config(300, votes).build();
+    }
+
+    LeaseWorld run() {
+        Set<FaultPlan.Kind> kinds = oneIn(2) ? FaultPlan.all() : EnumSet.noneOf(FaultPlan.Kind.class);
+        kinds.remove(FaultPlan.Kind.REPLAY); // the transport's business
+        FaultPlan.draw(random, kinds, world.nodes, 1, FAULT_NANOS, 600 * MILLI, LinkQuality.LAN.withDelay(MILLI, MILLI))
+                .schedule(simulation, world.network, world.nodes, world.cluster);
+        simulation.after(SECOND + random.nextLong(SECOND), this::incident);
+        simulation.runTo(FAULT_NANOS);
+        world.stores.calm();
+        world.await("one ring", 10 * SECOND, world.cluster::isTogether);
+        for (App each : world.apps.values()) {
+            CompletableFuture<?> written = each.operator.apply(new LeaseCommand.Maintain("n" + each.node, false));
+            world.await("a writable store", 9 * SECOND, written::isDone);
+        }
+        checkLiveness();
+        return world;
+    }
+
+    private void checkLiveness() {
+        Set<String> unserved = new HashSet<>(LOCKS);
+        long patience = hasServices ? LeaseTimes.patienceNanos(FREEZE_NANOS) : world.patienceNanos();
+        world.await("L5: each lock has a holder", patience + world.times.gapNanos() + SECOND, () -> {
+            unserved.removeIf(name -> world.holder(name) != 0);
+            return unserved.isEmpty();
+        });
+        isEnding = true;
+        if (hasServices)
+            world.await(
+                    "all services run where they may",
+                    30 * SECOND,
+                    () -> world.holder("db") != 0
+                            && world.holder("web") == world.holder("db")
+                            && world.holder("backup") != 0
+                            && world.holder("backup") != world.holder("db"));
+        world.await("all requests are gone", 10 * SECOND, () -> {
+            for (App app : world.apps.values())
+                for (Request each : app.requests.values()) if (each.end == null) each.release("");
+            return world.apps.values().stream()
+                    .allMatch(app ->
+                            app.requests.isEmpty() && app.report().locks().isEmpty());
+        });
+    }
+
+    // the applications
+
+    private void start(App app) {
+        for (String name : LOCKS) compete(app, name);
+        if (!hasServices) return;
+        app.offer("db", SingletonOptions.DEFAULT.prefer("n2"));
+        app.offer("web", SingletonOptions.DEFAULT.togetherWith("db").lock(LeaseWorld.AT_ONCE));
+        app.offer("backup", SingletonOptions.DEFAULT.apartFrom("db"));
+        app.after(random.nextLong(FAULT_NANOS), () -> operate(app));
+    }
+
+    private void compete(App app, String name) {
+        if (isEnding) return;
+        Request request = app.acquire(name, name.equals("b") && oneIn(2) ? LeaseWorld.AT_ONCE : LockOptions.DEFAULT);
+        Runnable again = () -> {
+            request.onStop = () -> {};
+            request.release("");
+            compete(app, name);
+        };
+        Runnable unlessEnded = () -> {
+            if (request.end == null) again.run();
+        };
+        request.onStop = again;
+        request.onGrant = () -> app.after(random.nextLong(oneIn(2) ? 200 * MILLI : 12 * SECOND), unlessEnded);
+        if (oneIn(8)) app.after(random.nextLong(SECOND), unlessEnded);
+    }
+
+    private void operate(App app) {
+        if (!isFaulty()) return;
+        CompletableFuture<?> unused = app.operator.apply(
+                switch (random.nextInt(4)) {
+                    case 0 -> new LeaseCommand.Move(oneIn(2) ? "db" : "backup", "n" + anyNode());
+                    case 1 -> new LeaseCommand.Maintain("n" + app.node, true);
+                    case 2 -> new LeaseCommand.Freeze(FREEZE_NANOS);
+                    default -> new LeaseCommand.Freeze(0);
+                });
+    }
+
+    // the faults
+
+    /** Lets one fault follow another, often that of a holder, and often without a moment of peace in between. */
+    private void incident() {
+        if (!isFaulty()) return;
+        int node = oneIn(2) && world.holder("a") != 0 ? world.holder("a") : anyNode();
+        long nanos = random.nextLong(4 * SECOND);
+        Runnable end = begin(node, nanos);
+        simulation.after(nanos, end);
+        simulation.after(nanos + (oneIn(2) ? 0 : random.nextLong(SECOND)), this::incident);
+    }
+
+    private Runnable begin(int node, long nanos) {
+        int kind = random.nextInt(10);
+        if (losesStore && kind < 5) {
+            world.nodes.forEach(world.cluster::crash);
+            world.stores.loseAllDisks();
+            return () -> world.nodes.forEach(world.cluster::restart);
+        }
+        if (kind == 0) {
+            world.cluster.kill(node);
+            return () -> world.cluster.restart(node);
+        }
+        if (kind <= 2) return pause(node);
+        int other = anyNode();
+        if (kind == 3) world.stores.hangDisk(other, nanos);
+        if (kind == 4) {
+            world.cluster.crash(other);
+            world.cluster.restart(other);
+        }
+        return world.isolate(node);
+    }
+
+    /** The token waits in the socket of a paused process, which is cut off when it continues. */
+    private Runnable pause(int node) {
+        world.cluster.freeze(node);
+        simulation.after(random.nextLong(SECOND), () -> {
+            if (!isFaulty() || oneIn(3)) return;
+            world.isolate(node);
+            world.cluster.thaw(node);
+        });
+        return () -> {
+            world.cluster.thaw(node);
+            world.network.mendAll();
+        };
+    }
+
+    /** Holds the end of a session back while its node returns. */
+    private void delayEnd(int node, LeaseCommand command) {
+        if (!isFaulty() || !(command instanceof LeaseCommand.End)) return;
+        world.network.mendAll();
+        simulation.after(random.nextLong(3 * SECOND), world.isolate(node));
+    }
+
+    private boolean isFaulty() {
+        return simulation.nowNanos() < FAULT_NANOS;
+    }
+
+    private int anyNode() {
+        return 1 + random.nextInt(world.nodes.size());
+    }
+
+    private boolean oneIn(int cases) {
+        return random.nextInt(cases) == 0;
+    }
+}

@@ -1,0 +1,336 @@
+package org.quorate.core.store.lease;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.CryptoConfig;
+import org.quorate.LeaseEnd;
+import org.quorate.LockOptions;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.SingletonOptions;
+import org.quorate.TotemConfig;
+import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.sim.ScriptedCluster;
+import org.quorate.core.store.LeaseDriver;
+import org.quorate.core.store.SimulatedStores;
+import org.quorate.sim.SimNetwork;
+import org.quorate.sim.Simulation;
+
+/**
+ * Whole simulated nodes with stores and leases. Fails as soon as a promise is broken:
+ *
+ * <ul>
+ *   <li>L1: each grant has a greater token than all before it, over all lives and stores.
+ *   <li>L2: nobody gets a lock while an {@code AFTER_LEASE} lease of it is valid, in true time.
+ *   <li>L3: grants follow the order of the requests in the log.
+ *   <li>L4: no renewal revives an expired lease.
+ *   <li>A node without quorum neither renews nor keeps an {@code AT_ONCE} lease.
+ * </ul>
+ */
+final class LeaseWorld implements SimulatedStores.Holders {
+    static final long MILLI = 1_000_000;
+    static final long SECOND = 1000 * MILLI;
+    static final LockOptions AT_ONCE = LockOptions.DEFAULT.takeover(LockOptions.Takeover.AT_ONCE);
+
+    final Simulation simulation;
+    final SimNetwork network;
+    final SimulatedStores stores;
+    final ScriptedCluster cluster;
+    final LeaseTimes times;
+    final List<Integer> nodes;
+    final SortedMap<Integer, App> apps = new TreeMap<>();
+    final TreeMap<Long, Claim.Id> grants = new TreeMap<>();
+    /** The leases whose end their running process has not reported. */
+    final Set<Request> held = new LinkedHashSet<>();
+
+    Consumer<App> onStart = app -> {};
+    BiConsumer<Integer, LeaseCommand> onSend = (node, command) -> {};
+    int expired;
+
+    private final PlantedFault fault;
+    private long lastSession;
+
+    LeaseWorld(
+            Simulation simulation,
+            ClusterConfig config,
+            Function<Integer, Integer> clockPpm,
+            boolean hasExactClocks,
+            PlantedFault fault) {
+        this.simulation = simulation;
+        this.fault = fault;
+        times = LeaseTimes.of(config, Optional.empty());
+        nodes = config.nodes().stream().map(each -> each.id().value()).toList();
+        network = new SimNetwork(simulation, 1);
+        stores = new SimulatedStores(simulation, new TreeMap<>(Map.of(1, config)), this, hasExactClocks);
+        cluster = new ScriptedCluster(simulation, network, config, clockPpm, stores);
+        simulation.invariant("AT_ONCE", () -> {
+            for (Request each : held) check(!each.isAtOnce() || each.app.group.isQuorate(), "held without quorum");
+        });
+    }
+
+    /** Returns nodes n1, n2 and so on with these votes. */
+    static ClusterConfig.Builder config(long tokenMillis, int... votes) {
+        ClusterConfig.Builder config = ClusterConfig.builder("leases")
+                .crypto(CryptoConfig.NONE)
+                .totem(TotemConfig.DEFAULT.withToken(Duration.ofMillis(tokenMillis), Duration.ZERO));
+        for (int id = 1; id <= votes.length; id++)
+            config.node(NodeConfig.of(id, "n" + id, "10.0.0." + id).withVotes(votes[id - 1]));
+        return config;
+    }
+
+    /** Returns a healthy cluster that has formed. */
+    static LeaseWorld calm(ClusterConfig.Builder config) {
+        LeaseWorld world = new LeaseWorld(new Simulation(1), config.build(), node -> 0, true, PlantedFault.NONE);
+        world.stores.calm();
+        world.await(world.cluster::isTogether);
+        world.run(SECOND);
+        return world;
+    }
+
+    long patienceNanos() {
+        return LeaseTimes.patienceNanos(times.leaseNanos());
+    }
+
+    App app(int node) {
+        return apps.get(node);
+    }
+
+    void run(long nanos) {
+        simulation.runFor(nanos);
+    }
+
+    /** Runs until {@code goal} holds, and returns how long that took. */
+    long await(BooleanSupplier goal) {
+        return await("the goal of the test", 1000 * SECOND, goal);
+    }
+
+    long await(String what, long withinNanos, BooleanSupplier goal) {
+        return simulation.runUntil(
+                what,
+                goal,
+                () -> stores.standing()
+                        + apps.values().stream()
+                                .map(app -> app.report().locks() + " "
+                                        + app.report().services())
+                                .findFirst(),
+                withinNanos,
+                20_000_000);
+    }
+
+    /** Cuts a node off. Returns what connects it again. */
+    Runnable isolate(int node) {
+        return network.partition(
+                List.of(node), nodes.stream().filter(each -> each != node).toList());
+    }
+
+    /** Returns a node with a valid lease of this name, or 0. */
+    int holder(String name) {
+        for (Request each : held) if (each.asked.name().equals(name) && each.isValid()) return each.app.node;
+        return 0;
+    }
+
+    @Override
+    public LeaseEngine engine(NodeId node, ReplicaGroup group) {
+        return fault.engine(
+                node, ++lastSession, group, command -> onSend.accept(node.value(), command), this::checkGrants);
+    }
+
+    @Override
+    public void started(
+            NodeId node,
+            ReplicaGroup group,
+            LeaseDriver driver,
+            Function<LeaseCommand, CompletableFuture<?>> operator) {
+        App app = new App(node.value(), group, driver, operator);
+        apps.put(app.node, app);
+        driver.connect(app::perform);
+        onStart.accept(app);
+    }
+
+    @Override
+    public void ended(NodeId node) {
+        App app = apps.remove(node.value());
+        held.removeIf(each -> each.app == app);
+    }
+
+    private void checkGrants(LeaseRecords records, LeaseChange change) {
+        List<Claim> holders = change.holders().keySet().stream()
+                .map(records::holder)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparingLong(Claim::token))
+                .toList();
+        for (Claim claim : holders) {
+            if (claim.id().equals(grants.get(claim.token()))) continue;
+            check(grants.isEmpty() || claim.token() > grants.lastKey(), "L1: a token does not grow");
+            grants.put(claim.token(), claim.id());
+            if (records.service(claim.name()) == null)
+                for (Claim other : records.queue(claim.name()))
+                    check(other.position() > claim.position(), "L3: a request was overtaken");
+            for (Request other : held)
+                check(
+                        !other.asked.name().equals(claim.name()) || other.isAtOnce() || !other.isValid(),
+                        "L2: a lock is granted while a lease of it is valid");
+        }
+    }
+
+    static void check(boolean isKept, String promise) {
+        if (!isKept) throw new AssertionError(promise);
+    }
+
+    /** A request, as its application sees it. */
+    final class Request {
+        final App app;
+        final LeaseInput.Acquire asked;
+        long token;
+
+        @Nullable
+        LeaseEnd end;
+
+        String refusal = "";
+        Runnable onGrant = () -> {};
+        /** Runs when the lease is lost, or has to move. */
+        Runnable onStop = () -> {};
+
+        Request(App app, LeaseInput.Acquire asked) {
+            this.app = app;
+            this.asked = asked;
+        }
+
+        boolean isAtOnce() {
+            return asked.options().takeover() == LockOptions.Takeover.AT_ONCE;
+        }
+
+        boolean isValid() {
+            return held.contains(this) && app.remainingNanos() > 0;
+        }
+
+        /** Whether the fence would have asked the holder to stop. */
+        boolean mustStop() {
+            return !isValid() || app.remainingNanos() <= times.stopNanos(asked.options());
+        }
+
+        void release(String failure) {
+            finish(LeaseEnd.RELEASED);
+            app.submit(new LeaseInput.Release(asked.number(), failure));
+        }
+
+        private void finish(LeaseEnd why) {
+            if (end == null) end = why;
+            held.remove(this);
+        }
+    }
+
+    /** The application in one process. */
+    final class App {
+        final int node;
+        final Function<LeaseCommand, CompletableFuture<?>> operator;
+        final SortedMap<Long, Request> requests = new TreeMap<>();
+        private final ReplicaGroup group;
+        private final LeaseDriver driver;
+        private long untilNanos;
+        private long lastNumber;
+
+        App(int node, ReplicaGroup group, LeaseDriver driver, Function<LeaseCommand, CompletableFuture<?>> operator) {
+            this.node = node;
+            this.group = group;
+            this.driver = driver;
+            this.operator = operator;
+        }
+
+        LeaseReport report() {
+            return driver.engine().report();
+        }
+
+        long remainingNanos() {
+            return untilNanos - group.loop().nowNanos();
+        }
+
+        /** Runs a task later, unless the process is paused or has ended. */
+        void after(long nanos, Runnable task) {
+            group.loop().newAlarm(task).setAt(group.loop().nowNanos() + nanos);
+        }
+
+        Request acquire(String name, LockOptions options) {
+            return request(name, options, Optional.empty());
+        }
+
+        /** Offers a service again and again, as a node does. It needs 50 ms to stop. */
+        Request offer(String name, SingletonOptions options) {
+            Request offer = request(name, options.lock(), Optional.of(options));
+            offer.onGrant = () -> submit(new LeaseInput.Started(offer.asked.number()));
+            offer.onStop = () -> {
+                offer.onStop = () -> {};
+                after(50 * MILLI, () -> giveUp(offer, ""));
+            };
+            return offer;
+        }
+
+        void giveUp(Request service, String failure) {
+            if (service.end != LeaseEnd.RELEASED)
+                offer(service.asked.name(), service.asked.service().orElseThrow());
+            service.release(failure);
+        }
+
+        private Request request(String name, LockOptions options, Optional<SingletonOptions> service) {
+            Request request = new Request(this, new LeaseInput.Acquire(++lastNumber, name, options, false, service));
+            requests.put(lastNumber, request);
+            submit(request.asked);
+            return request;
+        }
+
+        private void submit(LeaseInput input) {
+            group.loop().execute(() -> driver.accept(input));
+        }
+
+        private void perform(LeaseEffect effect) {
+            if (effect instanceof LeaseEffect.Renewed renewed) renew(renewed.untilNanos());
+            else if (effect instanceof LeaseEffect.Granted grant) grant(requests.get(grant.number()), grant.token());
+            else if (effect instanceof LeaseEffect.Lost lost) lose(requests.get(lost.number()), lost.why());
+            else if (effect instanceof LeaseEffect.MustMove move)
+                requests.get(move.number()).onStop.run();
+            else if (effect instanceof LeaseEffect.Refused why) requests.get(why.number()).refusal = why.message();
+            else if (effect instanceof LeaseEffect.Gone gone)
+                check(!held.contains(requests.remove(gone.number())), "L4: the end of a lease was not reported");
+        }
+
+        private void renew(long until) {
+            check(group.isQuorate(), "a renewal without quorum");
+            if (remainingNanos() <= 0)
+                for (Request each : held) check(each.app != this, "L4: an expired lease is valid again");
+            untilNanos = until;
+        }
+
+        private void grant(Request request, long token) {
+            if (request.end != null) return;
+            request.token = token;
+            held.add(request);
+            check(!request.mustStop(), "a lease is granted without time to stop");
+            for (Request other : held)
+                if (other != request && other.asked.name().equals(request.asked.name()) && other.isValid())
+                    check((other.token < token ? other : request).isAtOnce(), "L2: two valid leases");
+            request.onGrant.run();
+        }
+
+        private void lose(Request request, LeaseEnd why) {
+            check(request.isAtOnce() || !request.isValid(), "L2: a valid lease was taken away");
+            if (why == LeaseEnd.EXPIRED) expired++;
+            request.finish(why);
+            request.onStop.run();
+        }
+    }
+}

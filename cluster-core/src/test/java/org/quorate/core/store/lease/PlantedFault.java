@@ -1,0 +1,156 @@
+package org.quorate.core.store.lease;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.quorate.GroupMember;
+import org.quorate.NodeId;
+import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.store.replica.ViewId;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.engine.Effects;
+
+/** Mistakes that the simulation has to find. Each replaces one rule. */
+enum PlantedFault {
+    NONE,
+    /** The lease counts from the arrival of the token. */
+    LEASE_FROM_ARRIVAL,
+    /** Every step of the engine counts as a token. */
+    LEASE_FROM_NOW,
+    /** A quorate node renews although its store does not serve. */
+    LEASE_WITHOUT_EPOCH,
+    LEASE_WITHOUT_QUORUM,
+    /** A node counts from its own last contact although it missed the session's last epoch. */
+    WAITED_ELSEWHERE,
+    /** A restarted node takes sessions that it has never met for expired. */
+    WAITED_BEFORE_START,
+    /** W = T. */
+    NO_MARGIN,
+    END_WITHOUT_EPOCH,
+    RELEASE_OF_ANYBODY,
+    TOKEN_FROM_CLOCK,
+    /** Tokens start anew with the store. */
+    TOKEN_FROM_COUNTER,
+    AT_ONCE_WITHOUT_QUORUM,
+    LAST_COME_FIRST_SERVED,
+    /** A renewal revives expired leases. */
+    NO_EXPIRY,
+    /** Sessions of absent nodes never end. */
+    ENDLESS_PATIENCE,
+    /** No rule is changed, but the clocks are 6 % apart. */
+    BAD_CLOCKS;
+
+    /** Returns an engine with this fault that reports its commands and the changes of its tables. */
+    LeaseEngine engine(
+            NodeId node,
+            long session,
+            ReplicaGroup group,
+            Consumer<LeaseCommand> sent,
+            BiConsumer<LeaseRecords, LeaseChange> changed) {
+        Contacts contacts = contacts();
+        return new LeaseEngine(node, session, group.config(), Optional.empty(), contacts) {
+            @Override
+            public LeaseTable load(Tree tree) {
+                return table(tree, changed);
+            }
+
+            @Override
+            public void tick(long nowNanos, Effects<LeaseEffect> out) {
+                if (is(LEASE_FROM_NOW)) contacts.tokenAccepted(nowNanos);
+                super.tick(nowNanos, effect -> {
+                    if (effect instanceof LeaseEffect.Submit next) sent.accept(next.command());
+                    out.add(effect);
+                });
+            }
+
+            @Override
+            boolean mayRenew(Session own) {
+                if (is(LEASE_WITHOUT_EPOCH)) return group.isQuorate();
+                return is(LEASE_WITHOUT_QUORUM) ? own.lastEpoch().equals(contacts.view()) : super.mayRenew(own);
+            }
+
+            @Override
+            void giveUpAtOnce(Effects<LeaseEffect> out) {
+                if (!is(AT_ONCE_WITHOUT_QUORUM)) super.giveUpAtOnce(out);
+            }
+
+            @Override
+            void expire(long nowNanos, Effects<LeaseEffect> out) {
+                super.expire(nowNanos, is(NO_EXPIRY) ? lost -> {} : out);
+            }
+        };
+    }
+
+    private Contacts contacts() {
+        return new Contacts() {
+            private final Set<GroupMember> met = new HashSet<>();
+
+            @Override
+            void viewInstalled(long nowNanos, ViewId next, List<GroupMember> members) {
+                met.addAll(members);
+                super.viewInstalled(nowNanos, next, members);
+            }
+
+            @Override
+            void tokenAccepted(long atNanos) {
+                super.tokenAccepted(atNanos);
+                if (is(LEASE_FROM_ARRIVAL)) super.tokenAccepted(atNanos);
+            }
+
+            @Override
+            boolean covers(Absence absence, Session session) {
+                return is(WAITED_ELSEWHERE) || super.covers(absence, session);
+            }
+
+            @Override
+            long expiryNanos(Session session) {
+                if (is(ENDLESS_PATIENCE)) return Long.MAX_VALUE;
+                if (is(WAITED_BEFORE_START) && !met.contains(session.member())) return 0;
+                return super.expiryNanos(session) - (is(NO_MARGIN) ? session.leaseNanos() / 20 : 0);
+            }
+        };
+    }
+
+    private LeaseTable table(Tree tree, BiConsumer<LeaseRecords, LeaseChange> changed) {
+        return new LeaseTable(tree) {
+            @Override
+            public LeaseChange takeChange() {
+                LeaseChange change = super.takeChange();
+                changed.accept(records, change);
+                return change;
+            }
+
+            @Override
+            void end(long id, ViewId lastEpoch) {
+                Session session = records.session(id);
+                super.end(id, is(END_WITHOUT_EPOCH) && session != null ? session.lastEpoch() : lastEpoch);
+            }
+
+            @Override
+            void release(Claim.Id id, String failure) {
+                Claim claim = records.claim(id);
+                Claim holder = claim == null ? null : records.holder(claim.name());
+                if (is(RELEASE_OF_ANYBODY) && holder != null) super.release(holder.id(), failure);
+                super.release(id, failure);
+            }
+
+            @Override
+            long nextToken(long clockMicros) {
+                return is(TOKEN_FROM_CLOCK) ? clockMicros : super.nextToken(is(TOKEN_FROM_COUNTER) ? 0 : clockMicros);
+            }
+
+            @Override
+            Claim next(Collection<Claim> queue) {
+                return is(LAST_COME_FIRST_SERVED) ? List.copyOf(queue).get(queue.size() - 1) : super.next(queue);
+            }
+        };
+    }
+
+    private boolean is(PlantedFault fault) {
+        return this == fault;
+    }
+}
