@@ -40,7 +40,7 @@ public record ServiceStatus(List<Service> services, List<String> maintenance, Op
         MOVING,
         /** Its node is lost. The cluster waits for the lease to expire. */
         FENCING,
-        /** It has failed on all nodes that offer it. */
+        /** It has failed on all nodes that offer it and may run it. */
         FAILED
     }
 }

@@ -49,7 +49,6 @@ final class Fence {
         this.flight = flight;
         this.wasSuspended = wasSuspended;
         thread = OwnThread.newThread("cluster-" + node + "-fence", this::run);
-        thread.setPriority(Thread.MAX_PRIORITY);
     }
 
     long validUntilNanos() {

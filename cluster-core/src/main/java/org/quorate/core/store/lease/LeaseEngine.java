@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException.Code;
@@ -32,7 +31,6 @@ import org.quorate.engine.Engine;
  */
 public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     private static final long NEVER = Long.MAX_VALUE;
-    private static final Predicate<LockOptions> AT_ONCE = options -> options.takeover() == LockOptions.Takeover.AT_ONCE;
 
     private final NodeId self;
     private final long id;
@@ -152,7 +150,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     }
 
     void giveUpAtOnce(Effects<LeaseEffect> out) {
-        claims.lose(AT_ONCE, LeaseEnd.TAKEN_OVER, out);
+        claims.lose(options -> options.takeover() == LockOptions.Takeover.AT_ONCE, LeaseEnd.TAKEN_OVER, out);
     }
 
     private void onConfigured(ClusterConfig changed) {

@@ -111,8 +111,10 @@ public final class LeaseReport {
                 .distinct()
                 .sorted(Comparator.comparing(Session::member))
                 .toList();
-        boolean hasFailed =
-                offering.stream().allMatch(each -> service.failures().containsKey(each.id()));
+        boolean hasFailed = !service.failures().isEmpty()
+                && offering.stream()
+                        .allMatch(each -> service.failures().containsKey(each.id())
+                                || scheduler.ban(name, each).isPresent());
         String why = service.isNew()
                 ? "waits up to 10 s for the other nodes to offer it"
                 : offering.stream()

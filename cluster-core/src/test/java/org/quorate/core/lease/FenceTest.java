@@ -1,0 +1,186 @@
+package org.quorate.core.lease;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.Lease;
+import org.quorate.LeaseEnd;
+import org.quorate.LockOptions;
+import org.quorate.NodeId;
+import org.quorate.core.store.lease.LeaseTimes;
+import org.quorate.core.system.WatchdogDevice;
+import org.quorate.testing.TestCluster;
+
+/** Self-fencing works without an event loop and without callbacks. */
+@Timeout(120)
+class FenceTest {
+    private static final Duration WATCHDOG = Duration.ofMinutes(30);
+    private static final LeaseTimes TIMES =
+            new LeaseTimes(1, 1, Duration.ofHours(1).toNanos());
+
+    private final LeaseLab lab = new LeaseLab();
+    private final LocalLease lease = lab.grant(LockOptions.DEFAULT);
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() {
+        lab.close();
+    }
+
+    @Test
+    void anActionThatHangsDelaysNeitherOtherActionsNorTheEnd() throws Exception {
+        CompletableFuture<Duration> warned = new CompletableFuture<>();
+        lease.onExpiring(left -> lease.closed.join());
+        lease.onExpiring(warned::complete);
+
+        lab.leave(LeaseLab.STOP_TIME);
+        assertThat(warned.get()).isPositive().isLessThan(LeaseLab.STOP_TIME);
+        assertThat(lease.isValid()).isTrue();
+
+        lab.leave(Duration.ZERO);
+        assertThat(lease.ended.get()).isEqualTo(LeaseEnd.EXPIRED);
+        lab.leave(Duration.ofHours(1));
+        assertThat(lease.isValid()).isFalse();
+        await().forever().until(() -> {
+            Map<String, Long> counters = new HashMap<>();
+            lab.fence.count(counters);
+            return counters.equals(Map.of("fence.must-stop", 1L, "leases.stopped-late", 1L));
+        });
+        lease.close();
+    }
+
+    @Test
+    void aSuspendedHostLosesItsLeases() throws Exception {
+        lab.suspended.set(true);
+        assertThat(lease.ended.get()).isEqualTo(LeaseEnd.EXPIRED);
+    }
+
+    @Test
+    void aSuspensionIsToldFromAPause() throws IOException {
+        Path uptime = directory.resolve("uptime");
+        AtomicLong seconds = new AtomicLong();
+        SuspendCheck check = new SuspendCheck(uptime, () -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        List<Boolean> answers = new ArrayList<>(List.of(check.getAsBoolean()));
+        for (String up : List.of("100.00", "160.01", "222.00", "282.00")) {
+            Files.writeString(uptime, up + " 7.00\n");
+            seconds.addAndGet(60);
+            answers.add(check.getAsBoolean());
+        }
+        assertThat(answers).containsExactly(false, false, false, true, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stops, 0", "hangs, 75"})
+    void onlyAHolderThatDoesNotStopHaltsTheJvm(String holder, int exitCode) throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Halting.class.getName(),
+                        holder)
+                .start();
+        try {
+            assertThat(process.waitFor()).isEqualTo(exitCode);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    static final class Halting {
+        public static void main(String[] arguments) {
+            LeaseLab lab = new LeaseLab();
+            LocalLease halting = lab.grant(LockOptions.DEFAULT.lastResort(LockOptions.LastResort.HALT));
+            CompletableFuture<Duration> fenceHasRun = new CompletableFuture<>();
+            lab.grant(LockOptions.DEFAULT).onExpiring(fenceHasRun::complete);
+            if (arguments[0].equals("stops")) halting.close();
+            lab.leave(Duration.ZERO);
+            fenceHasRun.join();
+            halting.closed.join();
+        }
+    }
+
+    private Watchdog watchdog(String name, Duration timeout) {
+        return new Watchdog(NodeId.of(99), Optional.of(new WatchdogDevice(directory.resolve(name), timeout)));
+    }
+
+    @Test
+    void theWatchdogIsFedOnlyWhileItWouldFireWithinTheLease() throws Exception {
+        Path pipe = directory.resolve("watchdog");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        FutureTask<String> received = new FutureTask<>(() -> Files.readString(pipe));
+        lab.workers.execute(received);
+        Watchdog watchdog = watchdog("watchdog", WATCHDOG);
+        watchdog.guard(lease, TIMES);
+        await().forever().until(() -> watchdog.fed() > 0);
+
+        lab.leave(WATCHDOG);
+        long fed = watchdog.fed() + 1; // one may be under way
+        await().during(Duration.ofSeconds(1)).atMost(Duration.ofMinutes(1)).until(() -> watchdog.fed() <= fed);
+        lab.leave(Duration.ofHours(1));
+        await().forever().until(() -> watchdog.fed() > fed);
+        lease.close();
+
+        assertThat(received.get()).isEqualTo("\0".repeat((int) watchdog.fed()) + "V");
+    }
+
+    @Test
+    void theMultiplexerIsArmedWhileANodeHoldsSuchALease() throws Exception {
+        Path socket = directory.resolve("mux.sock");
+        try (ServerSocketChannel mux =
+                        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
+                TestCluster cluster = TestCluster.start(
+                        1,
+                        (number, builder) ->
+                                builder.leaseTime(Duration.ofHours(1)).watchdog(socket, WATCHDOG))) {
+            Lease guarded = cluster.node(1)
+                    .locks()
+                    .acquire("a", LockOptions.DEFAULT.lastResort(LockOptions.LastResort.WATCHDOG))
+                    .get();
+            try (InputStream client = Channels.newInputStream(mux.accept())) {
+                assertThat(client.read()).isZero();
+                Thread.currentThread().interrupt();
+                guarded.close();
+                assertThat(Thread.interrupted()).isTrue();
+                assertThat(new String(client.readAllBytes(), UTF_8)).matches("\0*V");
+            }
+        }
+    }
+
+    @Test
+    void aMissingOrSlowWatchdogIsRefused() {
+        assertThatThrownBy(() -> watchdog("none", WATCHDOG).guard(lease, TIMES))
+                .hasMessageContainingAll("none", "softdog");
+        assertThatThrownBy(() -> watchdog("none", Duration.ofHours(1)).guard(lease, TIMES))
+                .hasMessageContaining("too short");
+        assertThat(directory).isEmptyDirectory();
+    }
+}
