@@ -118,6 +118,21 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
+    /** Returns whether the agent has sent something or closed the connection; waits for at most {@code timeout}. */
+    public boolean awaitInput(Duration timeout) {
+        if (input.hasRemaining()) return true;
+        try {
+            channel.register(selector, SelectionKey.OP_READ);
+            if (timeout.toMillis() > 0) selector.select(timeout.toMillis());
+            selector.selectedKeys().clear();
+            int got = channel.read(input.clear());
+            input.flip();
+            return got != 0;
+        } catch (IOException e) {
+            throw disconnected(e);
+        }
+    }
+
     private AdminException disconnected(IOException e) {
         return new AdminException("lost the connection to the agent at " + path + ": " + e.getMessage(), e);
     }

@@ -47,6 +47,12 @@ interface AdminRequest {
      */
     void message(JsonObject line);
 
+    /**
+     * Counts this client apart from the others, so that those who wait for a lock cannot keep out the requests of its
+     * holder. Throws an {@link AdminException} if there are too many.
+     */
+    void keepOpen();
+
     /** Sends the answer with the field {@code ok}. */
     void succeed(JsonObject answer);
 

@@ -42,6 +42,9 @@ final class AdminSession {
         /** Returns whether the caller is on the socket's thread. */
         boolean isOwnThread();
 
+        /** See {@link AdminRequest#keepOpen}. Returns what to run when the client is gone. Thread-safe. */
+        Runnable keepOpen();
+
         /** Called when the connection is closed. */
         void closed(AdminSession session);
     }
@@ -279,6 +282,11 @@ final class AdminSession {
                 deadline = Long.MAX_VALUE;
                 enqueue(new Line(ByteBuffer.wrap(bytes), message));
             });
+        }
+
+        @Override
+        public void keepOpen() {
+            onGone(socket.keepOpen());
         }
 
         @Override

@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.quorate.ClusterException.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,9 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     /** Most clients at a time. */
     static final int MAX_CLIENTS = 16;
 
+    /** Most further clients that hold a lock or wait for one. */
+    static final int MAX_KEPT_OPEN = 64;
+
     private static final long FAILURE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminSocket.class);
@@ -50,6 +55,7 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     private final Thread thread;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<AdminSession> sessions = new ArrayList<>();
+    private final AtomicInteger keptOpen = new AtomicInteger();
     private volatile boolean closing;
 
     private AdminSocket(
@@ -157,6 +163,15 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     }
 
     @Override
+    public Runnable keepOpen() {
+        if (keptOpen.getAndUpdate(count -> Math.min(count + 1, MAX_KEPT_OPEN)) == MAX_KEPT_OPEN)
+            throw new AdminException(
+                    MAX_KEPT_OPEN + " clients of this agent already hold or wait for a lock; see 'quorate leases'",
+                    Code.QUEUE_FULL.name());
+        return keptOpen::decrementAndGet;
+    }
+
+    @Override
     public void closed(AdminSession session) {
         sessions.remove(session);
     }
@@ -194,7 +209,7 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     /** Accepts no connections at the limit; they wait in the kernel's queue. */
     private void admitOrWait() {
         SelectionKey key = server.keyFor(selector);
-        if (key != null) key.interestOps(sessions.size() < MAX_CLIENTS ? SelectionKey.OP_ACCEPT : 0);
+        if (key != null) key.interestOps(sessions.size() - keptOpen.get() < MAX_CLIENTS ? SelectionKey.OP_ACCEPT : 0);
     }
 
     /** Disconnects the client if its request causes an unexpected exception or error, such as out of memory. */

@@ -61,11 +61,18 @@ public final class Agent {
         this.commands = new AgentCommands(
                 () -> node,
                 Map.of(
-                        "create", this::setUp,
-                        "join", this::setUp,
-                        "leave", this::leave,
-                        "support-bundle", this::support,
-                        "stop", this::stop));
+                        "create",
+                        this::setUp,
+                        "join",
+                        this::setUp,
+                        "leave",
+                        this::leave,
+                        "lock",
+                        this::lock,
+                        "support-bundle",
+                        this::support,
+                        "stop",
+                        this::stop));
     }
 
     /** Calls {@code action} with each node that this agent starts. Call this before {@link #run}. */
@@ -98,6 +105,7 @@ public final class Agent {
         try (AdminSocket open = AdminSocket.open(dataDir, CLIENT_TIMEOUT, commands)) {
             socket = open;
             events.event("start", start);
+            LockedJob.killFormerJobs(dataDir);
             begin();
             end = ending.join();
             closeNode();
@@ -185,6 +193,10 @@ public final class Agent {
     private void stop(AdminRequest request) {
         request.succeed(new JsonObject());
         stop("a client of the admin socket stopped the agent");
+    }
+
+    private void lock(AdminRequest request) {
+        commands.whenStarted(request, (started, r) -> LockedJob.start(started, r, dataDir));
     }
 
     private void leave(AdminRequest request) {

@@ -53,6 +53,7 @@ final class AgentCommands implements Consumer<AdminRequest> {
         Map<String, BiConsumer<ClusterManager, AdminRequest>> all = new TreeMap<>(GroupCommands.ALL);
         all.putAll(ChangeCommands.ALL);
         all.putAll(StoreCommands.ALL);
+        all.putAll(LeaseCommands.ALL);
         all.put("nodes", report(StatusJson::nodes, StatusText::nodes));
         all.put("members", report(StatusJson::members, s -> StatusText.members(s, ZoneId.systemDefault())));
         all.put("links", report(StatusJson::links, LinksText::of));

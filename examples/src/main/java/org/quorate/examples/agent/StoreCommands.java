@@ -109,6 +109,7 @@ final class StoreCommands {
             case "if-version" ->
                 transaction.ifVersion(path, step.number("version").orElse(0));
             case "if-absent" -> transaction.ifAbsent(path);
+            case "if-held" -> transaction.ifHeld(step.number("token").orElse(0));
             case "put" ->
                 transaction.put(
                         path,

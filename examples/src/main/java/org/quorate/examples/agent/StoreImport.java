@@ -24,7 +24,7 @@ final class StoreImport {
 
     private static final int BATCH_STEPS = 256;
 
-    /** Values whose writer is gone, and the configuration of the cluster from which the file comes. */
+    /** Values whose writer is gone, and the configuration and locks of the cluster from which the file comes. */
     private static final String KEPT = "(" + ClusterStore.EPHEMERAL + "|" + ClusterStore.CLUSTER + ")(/.*)?";
 
     private final ClusterStore store;

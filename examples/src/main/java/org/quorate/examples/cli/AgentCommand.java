@@ -2,6 +2,7 @@ package org.quorate.examples.cli;
 
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,10 +58,20 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
             description = "join this group and print its messages; repeatable; write a NUL at the end as \\0")
     private List<String> groups = new ArrayList<>();
 
+    @Option(
+            names = "--lease-time",
+            paramLabel = "TIME",
+            converter = TimeArgument.class,
+            description =
+                    "how long this node's locks last without renewal, such as 60s (default: 3.5 token timeouts + 1s)")
+    private @Nullable Duration leaseTime;
+
     @Override
     public Integer call() {
         Path dataDir = dataDir();
         if (nodeId != null && conf == null) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
+        if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
+            throw wrongUsage("--lease-time must be more than 0 and at most 24h");
         CompletableFuture<Agent.Outcome> ended = new CompletableFuture<>();
         Agent.Outcome outcome = new Agent.Outcome(1, "the agent failed");
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
@@ -92,6 +103,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         ClusterManager.Builder builder = ClusterManager.builder().dataDir(dataDir);
         if (conf != null) builder.config(conf);
         if (nodeId != null) builder.nodeId(nodeId);
+        if (leaseTime != null) builder.leaseTime(leaseTime);
         attributes.forEach(builder::attribute);
         return builder;
     }

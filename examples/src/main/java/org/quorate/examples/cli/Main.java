@@ -31,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footer = {
             "",
             "Exit codes: 0 success, 1 failure, 2 wrong usage, 3 the node is in no cluster, 4 messages were lost,"
-                    + " a value does not exist, or a condition is not met."
+                    + " a value does not exist, a condition is not met, or a lock was not acquired."
         })
 public final class Main extends GlobalOptions implements Runnable {
     /** All commands, in the order of the help text. */
@@ -62,6 +62,10 @@ public final class Main extends GlobalOptions implements Runnable {
             KeygenCommand.class,
             GroupCommand.class,
             StoreCommand.class,
+            LockCommand.class,
+            LeadCommand.class,
+            LeasesCommand.class,
+            ServicesCommand.class,
             SupportBundleCommand.class,
             VqsimCommand.class,
             SimCommand.class,
@@ -72,7 +76,7 @@ public final class Main extends GlobalOptions implements Runnable {
     private static final int SPECIAL = 4;
 
     private static final Set<String> SPECIAL_REASONS =
-            Set.of(AdminException.MESSAGES_LOST, Code.NOT_FOUND.name(), Code.CONFLICT.name());
+            Set.of(AdminException.MESSAGES_LOST, Code.NOT_FOUND.name(), Code.CONFLICT.name(), Code.LEASE_LOST.name());
 
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
@@ -110,6 +114,7 @@ public final class Main extends GlobalOptions implements Runnable {
         (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
         shortenHelp(line);
         return line.setUsageHelpAutoWidth(true)
+                .setExpandAtFiles(false) // an argument such as @data belongs to the command of 'lock'
                 .setOut(out)
                 .setErr(err)
                 .setParameterExceptionHandler(Main::wrongUsage)

@@ -27,6 +27,7 @@ final class StoreCommand extends CommandGroup {
     private static final String PATH = "path of the entry, such as limits/orders";
     private static final String LATEST = "first wait for changes that this node does not have yet";
     private static final String IF_VERSION = "only if the entry was last changed in version V; see 'ls'";
+    private static final String IF_HELD = "only if the lease with this fencing token still holds its lock";
 
     /** Importing and copying the whole store takes longer than other requests. */
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
@@ -64,11 +65,12 @@ final class StoreCommand extends CommandGroup {
                     @Nullable
                     String file,
             @Option(names = "--if-version", paramLabel = "V", description = IF_VERSION) @Nullable Long version,
+            @Option(names = "--if-held", paramLabel = "TOKEN", description = IF_HELD) @Nullable Long token,
             @Option(names = "--new", description = "only if there is no such entry") boolean isNew,
             @Option(names = "--json", description = JSON) boolean json) {
         if (isNew && version != null) throw wrongUsage("Use either --new or --if-version");
         JsonObject put = step("put", path).putPayload(value(text, file));
-        return isNew ? commit(json, step("if-absent", path), put) : commit(json, version, path, put);
+        return isNew ? commit(json, token, step("if-absent", path), put) : commit(json, token, version, path, put);
     }
 
     private byte[] value(@Nullable String text, @Nullable String file) {
@@ -89,21 +91,24 @@ final class StoreCommand extends CommandGroup {
                             description = "required for a directory")
                     boolean recursive,
             @Option(names = "--if-version", paramLabel = "V", description = IF_VERSION) @Nullable Long version,
+            @Option(names = "--if-held", paramLabel = "TOKEN", description = IF_HELD) @Nullable Long token,
             @Option(names = "--json", description = JSON) boolean json) {
         if (!recursive
                 && AdminClient.ask(dataDir(), request("get", path), TIMEOUT).isTrue("directory"))
             throw new CliFailure(path + " is a directory; delete it and everything in it with -r");
-        return commit(json, version, path, step("delete", path));
+        return commit(json, token, version, path, step("delete", path));
     }
 
-    private int commit(boolean json, @Nullable Long version, String path, JsonObject change) {
+    private int commit(boolean json, @Nullable Long token, @Nullable Long version, String path, JsonObject change) {
         return version == null
-                ? commit(json, change)
-                : commit(json, step("if-version", path).put("version", version), change);
+                ? commit(json, token, change)
+                : commit(json, token, step("if-version", path).put("version", version), change);
     }
 
-    private int commit(boolean json, JsonObject... steps) {
-        JsonObject commit = new JsonObject().put("command", "store commit").put("steps", List.of(steps));
+    private int commit(boolean json, @Nullable Long token, JsonObject... steps) {
+        List<JsonObject> all = new ArrayList<>(List.of(steps));
+        if (token != null) all.add(0, new JsonObject().put("step", "if-held").put("token", token));
+        JsonObject commit = new JsonObject().put("command", "store commit").put("steps", all);
         return ask(commit, TIMEOUT, json);
     }
 

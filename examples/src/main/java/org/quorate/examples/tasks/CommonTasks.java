@@ -3,11 +3,13 @@ package org.quorate.examples.tasks;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import org.quorate.ClusterManager;
 import org.quorate.Group;
 import org.quorate.GroupMember;
 import org.quorate.JoinInfo;
 import org.quorate.JoinRequest;
+import org.quorate.Lease;
 import org.quorate.Registration;
 import org.quorate.RequestGroup;
 import org.quorate.StoreEntry;
@@ -64,6 +66,13 @@ final class CommonTasks {
     /** Changes a value that is the same on all nodes. Returns when a majority of them has it on disk. */
     static void setLimit(ClusterManager node, int limit) {
         node.store().put("limits/orders", "" + limit).join();
+    }
+
+    /** Does some work while no other node does. The resource that it changes should reject older tokens. */
+    static void billUnderLock(ClusterManager node, LongConsumer bill) {
+        try (Lease lease = node.locks().acquire("billing").join()) {
+            bill.accept(lease.fencingToken());
+        }
     }
 
     /** Prints the present limits and every change. */

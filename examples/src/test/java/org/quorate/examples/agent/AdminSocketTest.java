@@ -226,6 +226,28 @@ class AdminSocketTest {
     }
 
     @Test
+    void thoseWhoWaitForLocksHaveALimitOfTheirOwn() {
+        List<AdminClient> waiting = new ArrayList<>();
+        try (AdminSocket socket = open(LONG, request -> {
+            request.keepOpen();
+            if (request.body().has("wait")) request.progress("waiting");
+            else echo(request);
+        })) {
+            assertThat(socket).isNotNull();
+            for (int i = 0; i < AdminSocket.MAX_KEPT_OPEN; i++) {
+                waiting.add(AdminClient.connect(folder));
+                waiting.get(i).send(new JsonObject().put("wait", true), LONG);
+                assertThat(waiting.get(i).next(LONG)).isPresent();
+            }
+            assertThat(ask("{}")).contains("QUEUE_FULL");
+            waiting.get(0).close();
+            await().atMost(LONG).until(() -> ask("{}").contains("echo"));
+        } finally {
+            waiting.forEach(AdminClient::close);
+        }
+    }
+
+    @Test
     void whoComesWhenItIsFullIsServedAsSoonAsThereIsRoom() throws IOException {
         try (AdminSocket socket = open(Duration.ofMillis(300), AdminSocketTest::echo)) {
             assertThat(socket).isNotNull();

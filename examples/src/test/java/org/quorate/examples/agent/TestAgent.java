@@ -39,6 +39,11 @@ public final class TestAgent implements AutoCloseable {
         return this;
     }
 
+    /** Returns the agent's node. */
+    public ClusterManager node() {
+        return agent.node().join();
+    }
+
     Agent agent() {
         return agent;
     }

@@ -107,7 +107,7 @@ class DocumentedCommandsTest {
         while (!words.get(launcher).endsWith("quorate")) launcher++;
         // a synopsis names several subcommands with their options
         List<CommandSpec> named = new ArrayList<>(List.of(main));
-        for (int i = launcher + 1; i < words.size(); i++) {
+        for (int i = launcher + 1; i < words.size() && !words.get(i).equals("--"); i++) {
             String word = words.get(i).replaceFirst("=.*", "").replaceFirst("\\.\\.\\.$", "");
             OptionSpec option = named.stream()
                     .map(spec -> spec.findOption(word))

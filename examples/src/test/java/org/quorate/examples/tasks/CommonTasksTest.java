@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
 import org.quorate.RequestGroup;
+import org.quorate.Transaction;
 import org.quorate.examples.LoopbackAddress;
 import org.quorate.testkit.FreePort;
 
@@ -41,6 +42,13 @@ class CommonTasksTest {
                 CommonTasks.printLimits(node, out);
                 CommonTasks.setLimit(node, 500 + start);
                 awaitPrinted("members: [" + node.self() + "]", ": hello", "limits/orders: " + (500 + start));
+
+                CommonTasks.billUnderLock(
+                        node,
+                        token -> node.store()
+                                .commit(Transaction.begin().ifHeld(token).put("billed", "yes"))
+                                .join());
+                assertThat(node.store().get("billed")).isPresent();
 
                 RequestGroup prices = node.joinRequestGroup("prices", (requester, article) -> "7".getBytes(UTF_8));
                 assertThat(CommonTasks.askForPrice(prices, prices.self(), "plum".getBytes(UTF_8)))

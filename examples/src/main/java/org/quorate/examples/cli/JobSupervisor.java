@@ -1,0 +1,103 @@
+package org.quorate.examples.cli;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
+import org.quorate.examples.agent.AdminClient;
+import org.quorate.examples.agent.AdminException;
+import org.quorate.examples.job.GuardedCommand;
+import org.quorate.examples.json.JsonObject;
+
+/**
+ * The client's side of {@code quorate lock}: starts the command when the lock is granted, and stops it by the last
+ * deadlines that the agent has sent. These are times of the host's monotonic clock, so a line that arrives late cannot
+ * extend them. Prints nothing, because output can block. Only {@link #cancel} is thread-safe.
+ */
+final class JobSupervisor {
+    private static final Duration STEP = Duration.ofMillis(25);
+
+    private final AdminClient agent;
+    private final GuardedCommand command;
+    private OptionalLong token = OptionalLong.empty();
+    private long stopNanos;
+    private long killNanos;
+    private boolean isConnected = true;
+    private Optional<AdminException> failure = Optional.empty();
+    private volatile boolean isCancelled;
+
+    JobSupervisor(AdminClient agent, GuardedCommand command) {
+        this.agent = agent;
+        this.command = command;
+    }
+
+    /** Sends SIGTERM to the job, which keeps the lock until it has ended. */
+    void cancel() {
+        isCancelled = true;
+    }
+
+    /** Returns when the job has ended or has to be killed: why the lock was refused or lost, or empty if it was not. */
+    Optional<AdminException> run(JsonObject request, Duration timeout) {
+        long sent = System.nanoTime();
+        agent.send(request.put("job", command.job().id()), timeout);
+        long clock = number(agent.next(timeout).orElseThrow(agent::hungUp), "nowNanos");
+        if (clock - sent < 0 || !isDue(clock))
+            throw new CliFailure("the agent has another monotonic clock; run 'quorate lock' in its time namespace");
+        supervise();
+        // The answer tells whether the agent has killed the job, and that the lock is free for the next command.
+        long end = System.nanoTime() + timeout.toNanos();
+        while (!isCancelled && failure.isEmpty() && isConnected && !isDue(end)) receive();
+        return failure;
+    }
+
+    private void supervise() {
+        boolean isTerminated = false;
+        while (command.isRunning()) {
+            receive();
+            if (token.isPresent() && isConnected && isDue(stopNanos))
+                fail(new AdminException("the lease was not renewed; the node is cut off, hangs or is stopping"));
+            if (failure.isEmpty() && !isCancelled) {
+                token.ifPresent(command::start);
+            } else if (!command.isStarted() || (failure.isPresent() && isDue(killNanos))) {
+                return;
+            } else if (!isTerminated) {
+                isTerminated = true;
+                command.job().terminate();
+            }
+        }
+    }
+
+    /** Waits for one step, and reads all lines that have arrived: after a pause, the first ones are outdated. */
+    private void receive() {
+        if (!isConnected) LockSupport.parkNanos(STEP.toNanos());
+        try {
+            for (Duration wait = STEP; isConnected && agent.awaitInput(wait); wait = Duration.ZERO) {
+                JsonObject line = agent.next(STEP).orElseThrow(() -> new AdminException("the agent has stopped"));
+                if (line.has("ok")) isConnected = false;
+                else renew(line);
+            }
+        } catch (AdminException lost) {
+            isConnected = false;
+            fail(lost);
+        }
+    }
+
+    private void renew(JsonObject line) {
+        token = line.number("token");
+        stopNanos = number(line, "stopNanos");
+        long kill = number(line, "killNanos");
+        if (failure.isEmpty() || kill - killNanos < 0) killNanos = kill;
+    }
+
+    private void fail(AdminException why) {
+        if (failure.isEmpty()) failure = Optional.of(why);
+    }
+
+    private static boolean isDue(long nanos) {
+        return System.nanoTime() - nanos >= 0;
+    }
+
+    private static long number(JsonObject line, String field) {
+        return line.number(field).orElseThrow(() -> new AdminException("invalid answer from the agent: " + line));
+    }
+}

@@ -1,0 +1,50 @@
+package org.quorate.examples.moving;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.SingletonService;
+import org.quorate.examples.LoopbackAddress;
+import org.quorate.testing.TestCluster;
+
+@Timeout(120)
+class GreeterTest {
+    @Test
+    void theServerStopsBeforeItStartsOnAnotherNode() throws IOException {
+        List<String> printed = new CopyOnWriteArrayList<>();
+        try (TestCluster cluster = TestCluster.start(3, (id, node) -> node.leaseTime(Duration.ofMinutes(5)))) {
+            List<SingletonService> offers = cluster.nodes().stream()
+                    .map(node -> Greeter.offer(node, LoopbackAddress.random(), printed::add))
+                    .toList();
+            await().atMost(Duration.ofSeconds(60)).until(() -> !printed.isEmpty());
+            String other = greeting(printed.get(0)).contains("node-3") ? "node-2" : "node-3";
+
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> offers.get(0).moveTo(other).join());
+            assertThat(printed).hasSize(3).element(1).isEqualTo("stopped");
+            assertThat(greeting(printed.get(2))).startsWith("Hello from " + other);
+            assertThatThrownBy(() -> greeting(printed.get(0))).isInstanceOf(IOException.class);
+        }
+    }
+
+    private static String greeting(String line) throws IOException {
+        try (InputStream in = URI.create(line.replace("serving ", ""))
+                .toURL()
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
