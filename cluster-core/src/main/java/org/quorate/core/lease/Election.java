@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.quorate.LeaderElection;
 import org.quorate.LeaderTask;
-import org.quorate.Lease;
 import org.quorate.LeaseHolder;
 import org.quorate.Registration;
 import org.quorate.core.system.OwnThread;
@@ -55,11 +54,12 @@ final class Election implements LeaderElection {
     @Override
     public LeaderElection campaign(LeaderTask task) {
         requireNonNull(task);
-        campaign.start((lease, stop) -> lead(task, lease, stop));
+        CompletableFuture<?> over = CompletableFuture.anyOf(closing, nodeClosed);
+        campaign.start((lease, stop) -> lead(task, lease, stop, over));
         return this;
     }
 
-    private String lead(LeaderTask task, Lease lease, StopSignal stop) {
+    private String lead(LeaderTask task, LocalLease lease, StopSignal stop, CompletableFuture<?> over) {
         try {
             stop.interrupting(() -> {
                 task.lead(lease);
@@ -69,9 +69,8 @@ final class Election implements LeaderElection {
             if (!stop.isRaised() || !(thrown instanceof InterruptedException))
                 LOG.warn("the leader of \"{}\" threw an exception and resigns", name, thrown);
         }
-        boolean isUnasked = !stop.isRaised();
         lease.close();
-        if (isUnasked) OwnThread.await(CompletableFuture.anyOf(closing, nodeClosed), PAUSE.toMillis());
+        if (!lease.wasAskedToStop()) OwnThread.await(over, PAUSE.toMillis());
         return "";
     }
 

@@ -85,8 +85,8 @@ final class Fence {
             } catch (OutOfMemoryError passing) {
                 // the next round tries again
             }
-            if (!open.isEmpty()) LockSupport.parkNanos(pause);
-            else if (!isClosed) LockSupport.park();
+            // also without leases: a suspension that is noticed late would end the next one
+            if (!isClosed || !open.isEmpty()) LockSupport.parkNanos(pause);
         }
     }
 
@@ -99,6 +99,7 @@ final class Fence {
         long pause = PERIOD_NANOS;
         for (LocalLease each : open) {
             if (!each.isValid()) continue;
+            if (until != validUntilNanos) return 0; // renewed meanwhile, and this lease may be new
             if (left <= each.stopNanos()) askToStop(each, until);
             pause = Math.min(pause, left > each.stopNanos() ? left - each.stopNanos() : left);
         }

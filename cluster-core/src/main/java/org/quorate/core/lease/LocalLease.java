@@ -78,6 +78,10 @@ final class LocalLease implements Lease {
         return isFirst;
     }
 
+    boolean wasAskedToStop() {
+        return stopByNanos.get() != null;
+    }
+
     /** Returns the time that is left after {@link #askToStop}. */
     Duration timeToStop() {
         Long by = stopByNanos.get();
@@ -139,7 +143,7 @@ final class LocalLease implements Lease {
         Runnable stop = () -> action.accept(timeToStop());
         hasStopAction = true;
         stopActions.add(stop);
-        if (stopByNanos.get() != null) runStopActions();
+        if (wasAskedToStop()) runStopActions();
         return () -> stopActions.remove(stop);
     }
 

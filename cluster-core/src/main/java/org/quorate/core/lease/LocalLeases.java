@@ -240,5 +240,6 @@ final class LocalLeases implements LocalLease.Owner {
         if (isRunning) OwnThread.await(sessionClosed, RELEASE_MILLIS);
         for (LocalLease each : all) each.gone.completeExceptionally(why);
         fence.close();
+        watchdog.forgetClosed(); // the JVM may end before a holder's thread has done it
     }
 }

@@ -44,6 +44,10 @@ record ServiceRunner(
         while (true) {
             long begin = System.nanoTime();
             String failure = runOnce(lease, stop);
+            if (lease.closed.isDone() && !lease.wasAskedToStop()) {
+                LOG.info("service \"{}\" has closed its own lease, and is offered again after a pause", lease.name());
+                OwnThread.await(new CompletableFuture<>(), period.toMillis()); // closing has raised the signal
+            }
             if (stop.isRaised() || !lease.isValid()) return "";
             if (System.nanoTime() - begin > STABLE_NANOS) failures = 0;
             LOG.warn(
@@ -62,7 +66,8 @@ record ServiceRunner(
         try {
             running = stop.interrupting(() -> start(lease));
         } catch (Throwable thrown) {
-            if (!stop.isRaised()) LOG.warn("service \"{}\" could not start", lease.name(), thrown);
+            if (!stop.isRaised() || lease.closed.isDone())
+                LOG.warn("service \"{}\" could not start", lease.name(), thrown);
             return "its start threw " + thrown;
         }
         try {

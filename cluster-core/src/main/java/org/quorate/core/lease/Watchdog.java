@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.Lease;
 import org.quorate.NodeId;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.system.OwnThread;
@@ -31,8 +30,8 @@ final class Watchdog {
     private final String threadName;
     private final Optional<WatchdogDevice> configured;
     private final LongAdder fed = new LongAdder();
-    private final Set<Lease> guarded = new HashSet<>(); // guarded by this
-    private @Nullable Armed armed; // guarded by this
+    private final Set<LocalLease> guarded = new HashSet<>(); // guarded by this
+    private volatile @Nullable Armed armed; // written with the lock of this
 
     Watchdog(NodeId node, Optional<WatchdogDevice> configured) {
         this.threadName = "cluster-" + node + "-watchdog";
@@ -58,10 +57,15 @@ final class Watchdog {
                     unusable);
         }
         // not on the holder's thread, which may be interrupted; but before it goes on, because it may end the JVM
-        lease.closed.thenRun(() -> OwnThread.run(threadName, () -> forget(lease)));
+        lease.closed.thenRun(this::forgetClosed);
     }
 
-    private synchronized void arm(Lease lease, WatchdogDevice device) throws IOException, InterruptedException {
+    /** Disarms the watchdog if all its leases are closed. Blocks. */
+    void forgetClosed() {
+        if (armed != null) OwnThread.run(threadName, this::disarmIfUnused);
+    }
+
+    private synchronized void arm(LocalLease lease, WatchdogDevice device) throws IOException, InterruptedException {
         while (lease.remaining().compareTo(device.timeout()) < 0) {
             if (!lease.isValid())
                 throw new ClusterException(Code.LEASE_LOST, lease + " has ended before the watchdog was armed");
@@ -91,8 +95,8 @@ final class Watchdog {
         }
     }
 
-    private synchronized boolean forget(Lease lease) {
-        guarded.remove(lease);
+    private synchronized boolean disarmIfUnused() {
+        guarded.removeIf(each -> each.closed.isDone());
         if (armed == null || !armed.canDisarm || !guarded.isEmpty()) return false;
         try (OutputStream stream = armed.stream) {
             stream.write('V');

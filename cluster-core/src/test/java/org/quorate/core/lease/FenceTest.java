@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,9 +80,30 @@ class FenceTest {
     }
 
     @Test
+    void aRenewalDuringTheFencesRoundCounts() {
+        lab.onCheck = () -> lab.leave(Duration.ofHours(1));
+        for (int round = 0; round < 2; round++) { // the second one shows that the first is over
+            lab.leave(LeaseLab.STOP_TIME);
+            await().forever()
+                    .until(() -> lab.fence.validUntilNanos() - System.nanoTime() > LeaseLab.STOP_TIME.toNanos());
+        }
+        lease.close();
+        assertThat(lease.wasAskedToStop()).isFalse();
+    }
+
+    @Test
     void aSuspendedHostLosesItsLeases() throws Exception {
         lab.suspended.set(true);
         assertThat(lease.ended.get()).isEqualTo(LeaseEnd.EXPIRED);
+    }
+
+    @Test
+    void aSuspensionWithoutLeasesIsNotHeldAgainstTheNextOne() {
+        lease.close();
+        for (int i = 0; i < 3; i++) { // the first two may meet rounds that began for the closed lease
+            lab.suspended.set(true);
+            await().atMost(Duration.ofMinutes(1)).untilFalse(lab.suspended);
+        }
     }
 
     @Test
@@ -172,6 +195,37 @@ class FenceTest {
                 assertThat(Thread.interrupted()).isTrue();
                 assertThat(new String(client.readAllBytes(), UTF_8)).matches("\0*V");
             }
+        }
+    }
+
+    @Test
+    void aClosedNodeHasDisarmedTheWatchdogEvenIfTheHoldersThreadLags() throws Exception {
+        Path socket = directory.resolve("mux.sock");
+        CompletableFuture<Void> lag = new CompletableFuture<>();
+        try (ServerSocketChannel mux =
+                        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
+                TestCluster cluster = TestCluster.start(
+                        1,
+                        (number, builder) ->
+                                builder.leaseTime(Duration.ofHours(1)).watchdog(socket, WATCHDOG))) {
+            LocalLease guarded = (LocalLease) cluster.node(1)
+                    .locks()
+                    .acquire("a", LockOptions.DEFAULT.lastResort(LockOptions.LastResort.WATCHDOG))
+                    .get();
+            guarded.closed.thenRun(lag::join); // the newest stage runs first
+            lab.workers.execute(guarded::close);
+            await().forever().until(guarded.closed::isDone);
+
+            cluster.node(1).close();
+
+            try (SocketChannel client = mux.accept()) {
+                ByteBuffer received = ByteBuffer.allocate(4096);
+                client.configureBlocking(false);
+                assertThat(new String(received.array(), 0, client.read(received), UTF_8))
+                        .endsWith("V");
+            }
+        } finally {
+            lag.complete(null);
         }
     }
 

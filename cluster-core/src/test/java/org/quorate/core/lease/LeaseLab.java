@@ -16,7 +16,9 @@ final class LeaseLab implements LocalLease.Owner, Callbacks, AutoCloseable {
 
     final AtomicBoolean suspended = new AtomicBoolean();
     final Workers workers = new Workers(NodeId.of(99), this);
-    final Fence fence = new Fence(NodeId.of(99), workers, FlightLog.SILENT, suspended::get);
+    final Fence fence = new Fence(NodeId.of(99), workers, FlightLog.SILENT, () -> suspended.getAndSet(false));
+    /** Runs whenever a lease is checked. */
+    volatile Runnable onCheck = () -> {};
 
     LocalLease grant(LockOptions options) {
         leave(Duration.ofHours(1));
@@ -34,6 +36,7 @@ final class LeaseLab implements LocalLease.Owner, Callbacks, AutoCloseable {
 
     @Override
     public long validUntilNanos() {
+        onCheck.run();
         return fence.validUntilNanos();
     }
 

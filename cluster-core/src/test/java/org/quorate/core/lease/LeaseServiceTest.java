@@ -31,6 +31,7 @@ import org.quorate.ServiceAdmin;
 import org.quorate.SingletonOptions;
 import org.quorate.SingletonService;
 import org.quorate.StoreEntry;
+import org.quorate.StoreReplica;
 import org.quorate.Transaction;
 import org.quorate.testing.TestCluster;
 
@@ -250,6 +251,29 @@ class LeaseServiceTest {
                             .get(0)
                             .message())
                     .endsWith("IOException: no disk");
+        }
+    }
+
+    @Test
+    void aLeaseSurvivesTheResetOfItsNodesReplica() throws Exception {
+        try (TestCluster cluster = steady(3)) {
+            ClusterManager node = cluster.node(3);
+            Lease lease = node.locks().acquire("a").get();
+            await().atMost(PATIENCE)
+                    .until(() -> node.store().status().get().replicas().stream()
+                                    .filter(each -> each.isVoter() && each.state() == StoreReplica.State.CURRENT)
+                                    .count()
+                            == 3);
+
+            node.store().admin().reset().get();
+            node.locks().acquire("b").get();
+
+            assertThat(cluster.node(1)
+                            .locks()
+                            .tryAcquire("a", LockOptions.DEFAULT)
+                            .get())
+                    .isEmpty();
+            lease.verify().get();
         }
     }
 

@@ -177,7 +177,9 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     private void onLoaded(LeaseTable loaded, Effects<LeaseEffect> out) {
         LeaseRecords before = table.records;
         table = loaded;
-        claims.allChanged(loaded.records, out);
+        // A replica that was reset is empty until it has caught up. Its leases still exclude all others.
+        if (loaded.records.lastToken() == 0) claims.checkAllLater();
+        else claims.allChanged(loaded.records, out);
         Map<String, Optional<LeaseHolder>> holders = new TreeMap<>();
         for (Claim each : loaded.records.holders())
             holders.put(each.name(), Optional.of(loaded.records.describe(each)));

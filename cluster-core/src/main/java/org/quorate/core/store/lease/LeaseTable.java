@@ -79,6 +79,7 @@ public class LeaseTable {
      * @param timeMillis the wall clock of its sender
      */
     public Optional<Refused> apply(long position, long timeMillis, LeaseCommand command) {
+        if (command instanceof Due due && !delays.contains(due)) return Optional.empty(); // another node was first
         Refused refused = perform(position, timeMillis, command);
         boolean isOfOneLock = command instanceof LeaseCommand.Acquire
                 || command instanceof LeaseCommand.Release
@@ -100,7 +101,7 @@ public class LeaseTable {
         else if (command instanceof LeaseCommand.Started c) started(c.id(), timeMillis);
         else if (command instanceof LeaseCommand.End c) end(c.session(), c.lastEpoch());
         else if (command instanceof LeaseCommand.Freeze c) freeze(c.nanos(), position);
-        else if (command instanceof Due c && delays.contains(c)) due(c);
+        else if (command instanceof Due c) due(c);
         return null;
     }
 

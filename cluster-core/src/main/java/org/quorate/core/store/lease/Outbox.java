@@ -9,6 +9,9 @@ import org.quorate.engine.Effects;
 
 /** The commands of this node that are under way. */
 final class Outbox {
+    /** The window for commands that run the {@link Scheduler}. A large batch of them would hold up the ring's token. */
+    static final int SERVICE_WINDOW = 32;
+
     /** Further requests wait, so that a burst does not overrun the disks. */
     private static final int WINDOW = 1024;
 

@@ -56,6 +56,7 @@ final class OwnClaims {
     private final Set<Request> unrenewed = new LinkedHashSet<>();
 
     private final Set<Request> runningServices = new LinkedHashSet<>();
+    private int servicesUnderWay;
 
     OwnClaims(long session, Outbox outbox) {
         this.session = session;
@@ -124,6 +125,10 @@ final class OwnClaims {
         }
     }
 
+    void checkAllLater() {
+        unchecked.addAll(requests.values());
+    }
+
     void allChanged(LeaseRecords records, Effects<LeaseEffect> out) {
         for (Request each : requests.values()) changed(each, records, out);
     }
@@ -145,7 +150,7 @@ final class OwnClaims {
 
     /** Sends what is missing. Only while the store serves. */
     void reconcile(LeaseRecords records, int listedNodes, Effects<LeaseEffect> out) {
-        while (!unchecked.isEmpty() && outbox.hasRoom()) {
+        while (!unchecked.isEmpty() && outbox.hasRoom() && servicesUnderWay < Outbox.SERVICE_WINDOW) {
             Request next = unchecked.iterator().next();
             unchecked.remove(next);
             if (!next.isUnderWay) reconcile(next, records.claim(id(next)), listedNodes, out);
@@ -154,6 +159,7 @@ final class OwnClaims {
 
     private void reconcile(Request request, @Nullable Claim claim, int listedNodes, Effects<LeaseEffect> out) {
         if (claim == null) {
+            if (request.isHeld()) lose(request, LeaseEnd.TAKEN_OVER, out);
             request.refusal.ifPresent(
                     why -> out.add(new LeaseEffect.Refused(request.number(), why.code(), why.message())));
             if (request.hasEnded || request.refusal.isPresent()) forget(request, out);
@@ -194,8 +200,10 @@ final class OwnClaims {
     private void submit(Request request, LeaseCommand command, Effects<LeaseEffect> out) {
         request.wasSent = true;
         request.isUnderWay = true;
+        if (request.asked.service().isPresent()) servicesUnderWay++;
         outbox.submit(command, out, refusal -> {
             request.isUnderWay = false;
+            if (request.asked.service().isPresent()) servicesUnderWay--;
             request.refusal = refusal.filter(why -> !why.equals(LeaseTable.NO_SESSION));
             unchecked.add(request);
         });

@@ -37,7 +37,8 @@ final class Timers {
         earliestNanos = Long.MAX_VALUE;
         deadlines.forEach((command, deadline) -> {
             if (deadline > nowNanos) earliestNanos = Math.min(earliestNanos, deadline);
-            else if (underWay.add(command)) outbox.submit(command, out, refusal -> decided(command));
+            else if (underWay.size() < Outbox.SERVICE_WINDOW && underWay.add(command))
+                outbox.submit(command, out, refusal -> decided(command));
         });
     }
 

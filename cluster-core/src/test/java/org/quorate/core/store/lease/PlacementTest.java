@@ -61,6 +61,21 @@ class PlacementTest {
     }
 
     @Test
+    void moreServicesThanFitInOneBatchAllStartAndFailBack() {
+        assertThat(operate(new LeaseCommand.Maintain("n3", true))).isCompleted();
+        List<String> names =
+                Stream.iterate(0, i -> i < 70, i -> i + 1).map(i -> "s" + i).toList();
+        for (LeaseWorld.App each : world.apps.values())
+            for (String name : names) each.offer(name, DEFAULT.prefer("n3").failBack(true));
+        world.run(2 * SECOND);
+        assertThat(names.stream().map(world::holder)).containsOnly(1, 2);
+
+        assertThat(operate(new LeaseCommand.Maintain("n3", false))).isCompleted();
+        world.run(62 * SECOND);
+        assertThat(names.stream().map(world::holder)).containsOnly(3);
+    }
+
+    @Test
     void failuresLeadThroughThePreferredGroupsAndAreForgottenAfterTenMinutes() {
         assertThat(offerEverywhere("a", DEFAULT.prefer("n3").prefer("n2"))).isEqualTo(3);
         assertThat(List.of(fail("a"), fail("a"), fail("a"))).containsExactly(2, 1, 0);
