@@ -27,11 +27,15 @@ final class Campaign {
 
     private final Supplier<LocalLease> requests;
     private final Workers workers;
+    private final Runnable pause;
+    private volatile boolean hasServed;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private @Nullable Round round; // guarded by this
-    private boolean isClosing; // guarded by this
+    private volatile boolean isClosing; // changed with the lock of this
 
-    Campaign(Supplier<LocalLease> requests, Workers workers) {
+    /** {@code pause} waits a moment, so that terms that end at once do not load the cluster. */
+    Campaign(Supplier<LocalLease> requests, Workers workers, Runnable pause) {
+        this.pause = pause;
         this.requests = requests;
         this.workers = workers;
     }
@@ -58,6 +62,8 @@ final class Campaign {
         own.lease.mustMove.thenRunAsync(own.stop::raise, workers);
         own.lease.closed.thenRun(own.stop::raise);
         String failure = own.lease.isValid() && !own.stop.isRaised() ? term.run(own.lease, own.stop) : "";
+        hasServed = true;
+        if (own.lease.closed.isDone() && !own.lease.wasAskedToStop() && !isClosing) pause.run();
         boolean goesOn = stand(term); // first, so that the cluster does not forget a service that only this node offers
         own.lease.close(failure);
         if (!goesOn) closed.complete(null);
@@ -66,8 +72,14 @@ final class Campaign {
     private void failed(LocalLease lease, Term term, Throwable failure) {
         lease.close();
         Code code = failure instanceof ClusterException known ? known.code() : Code.INTERNAL_ERROR;
-        if (code == Code.LEASE_LOST && stand(term)) return;
-        if (code == Code.LEASE_LOST || code == Code.CLOSED || failure instanceof CancellationException) {
+        if (code == Code.LEASE_LOST || (code == Code.QUEUE_FULL && hasServed)) {
+            workers.execute(() -> {
+                pause.run();
+                if (!stand(term)) closed.complete(null);
+            });
+            return;
+        }
+        if (code == Code.CLOSED || failure instanceof CancellationException) {
             closed.complete(null);
             return;
         }

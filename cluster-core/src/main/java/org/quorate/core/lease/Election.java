@@ -2,7 +2,6 @@ package org.quorate.core.lease;
 
 import static java.util.Objects.requireNonNull;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -10,15 +9,11 @@ import org.quorate.LeaderElection;
 import org.quorate.LeaderTask;
 import org.quorate.LeaseHolder;
 import org.quorate.Registration;
-import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A {@link Campaign} whose terms run the application's {@link LeaderTask}. */
 final class Election implements LeaderElection {
-    /** Keeps a task that returns at once from loading the cluster. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
 
     private final String name;
@@ -54,12 +49,11 @@ final class Election implements LeaderElection {
     @Override
     public LeaderElection campaign(LeaderTask task) {
         requireNonNull(task);
-        CompletableFuture<?> over = CompletableFuture.anyOf(closing, nodeClosed);
-        campaign.start((lease, stop) -> lead(task, lease, stop, over));
+        campaign.start((lease, stop) -> lead(task, lease, stop));
         return this;
     }
 
-    private String lead(LeaderTask task, LocalLease lease, StopSignal stop, CompletableFuture<?> over) {
+    private String lead(LeaderTask task, LocalLease lease, StopSignal stop) {
         try {
             stop.interrupting(() -> {
                 task.lead(lease);
@@ -70,7 +64,6 @@ final class Election implements LeaderElection {
                 LOG.warn("the leader of \"{}\" threw an exception and resigns", name, thrown);
         }
         lease.close();
-        if (!lease.wasAskedToStop()) OwnThread.await(over, PAUSE.toMillis());
         return "";
     }
 

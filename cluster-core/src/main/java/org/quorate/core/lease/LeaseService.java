@@ -39,6 +39,7 @@ import org.quorate.core.store.LeaseDriver;
 import org.quorate.core.store.StoreService;
 import org.quorate.core.store.lease.LeaseEffect;
 import org.quorate.core.store.lease.LeaseEngine;
+import org.quorate.core.system.OwnThread;
 import org.quorate.internal.StorePath;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,7 @@ public final class LeaseService implements NodeLeases, LockService {
     private static final String INTERNAL = "quorate/";
 
     private static final int MAX_PARALLEL_STARTS = 4;
+    private static final long PAUSE_MILLIS = 1000;
     private static final Duration HEALTH_PERIOD = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(LeaseService.class);
 
@@ -181,7 +183,10 @@ public final class LeaseService implements NodeLeases, LockService {
     }
 
     private Campaign campaign(String name, LockOptions options, Optional<SingletonOptions> service) {
-        return new Campaign(() -> leases.request(name, options, false, service), workers);
+        return new Campaign(
+                () -> leases.request(name, options, false, service),
+                workers,
+                () -> OwnThread.await(closed, PAUSE_MILLIS));
     }
 
     @Override

@@ -44,10 +44,6 @@ record ServiceRunner(
         while (true) {
             long begin = System.nanoTime();
             String failure = runOnce(lease, stop);
-            if (lease.closed.isDone() && !lease.wasAskedToStop()) {
-                LOG.info("service \"{}\" has closed its own lease, and is offered again after a pause", lease.name());
-                OwnThread.await(new CompletableFuture<>(), period.toMillis()); // closing has raised the signal
-            }
             if (stop.isRaised() || !lease.isValid()) return "";
             if (System.nanoTime() - begin > STABLE_NANOS) failures = 0;
             LOG.warn(

@@ -31,6 +31,7 @@ final class Watchdog {
     private final Optional<WatchdogDevice> configured;
     private final LongAdder fed = new LongAdder();
     private final Set<LocalLease> guarded = new HashSet<>(); // guarded by this
+    private boolean isBroken; // guarded by this
     private volatile @Nullable Armed armed; // written with the lock of this
 
     Watchdog(NodeId node, Optional<WatchdogDevice> configured) {
@@ -71,7 +72,9 @@ final class Watchdog {
                 throw new ClusterException(Code.LEASE_LOST, lease + " has ended before the watchdog was armed");
             wait(PERIOD_MILLIS);
         }
+        if (armed != null && isBroken) throw new IOException("the last write has failed");
         if (armed == null) {
+            isBroken = false;
             boolean canDisarm = device.canDisarm();
             OwnThread.newThread(threadName, this::feed).start(); // first: an open device must have its thread
             armed = new Armed(device.open(), device.timeout(), canDisarm);
@@ -91,7 +94,9 @@ final class Watchdog {
                 wait(PERIOD_MILLIS);
             }
         } catch (IOException | InterruptedException failed) {
-            LOG.error("cannot feed the watchdog, which may reset this host", failed);
+            LOG.error("cannot feed the watchdog, which may reset this host; its holders have to stop", failed);
+            isBroken = true;
+            for (LocalLease each : guarded) each.askToStop(System.nanoTime() + each.stopNanos());
         }
     }
 

@@ -237,4 +237,17 @@ class FenceTest {
                 .hasMessageContaining("too short");
         assertThat(directory).isEmptyDirectory();
     }
+
+    @Test
+    void holdersStopWhenTheWatchdogFails() throws Exception {
+        CompletableFuture<Duration> asked = new CompletableFuture<>();
+        lease.onExpiring(asked::complete);
+        Watchdog watchdog = watchdog("/dev/full", WATCHDOG);
+        watchdog.guard(lease, TIMES);
+
+        assertThat(asked.get()).isPositive();
+        assertThatThrownBy(() -> watchdog.guard(lab.grant(LockOptions.DEFAULT), TIMES))
+                .hasMessageContaining("write has failed");
+        lease.close();
+    }
 }

@@ -60,21 +60,6 @@ class ServiceRunnerTest {
     }
 
     @Test
-    void aServiceThatClosesItsLeaseIsNotOfferedAgainAtOnce() {
-        Duration period = Duration.ofMillis(300);
-        LocalLease lease = lab.grant(LockOptions.DEFAULT);
-        SingletonTask task = own -> {
-            own.close();
-            throw new IllegalStateException("no disk");
-        };
-        long begin = System.nanoTime();
-
-        new ServiceRunner(task, 1, starts, lab.workers, started -> {}, period).run(lease, stop);
-
-        assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(period.toNanos()); // load only adds to it
-    }
-
-    @Test
     void aStartTakesItsTurnAndIsInterruptedWithoutCountingAsAFailure() {
         String failure = run(lease -> {
             events.add(starts.availablePermits() + " free");

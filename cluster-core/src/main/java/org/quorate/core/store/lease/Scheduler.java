@@ -60,9 +60,17 @@ final class Scheduler {
             Claim holder = records.holder(name);
             if (holder == null) start(name, grant);
             else if (service(name).target() == 0
-                    && ban(name, records.sessionOf(holder)).isPresent())
+                    && (isSeparated(name)
+                            || ban(name, records.sessionOf(holder)).isPresent()))
                 best(group(name)).ifPresent(session -> moveGroup(name, session.id()));
         }
+    }
+
+    /** Whether a service of its group is elsewhere, because their move was cancelled halfway or the rules are new. */
+    private boolean isSeparated(String name) {
+        return together.getOrDefault(name, Collections.emptySortedSet()).stream()
+                .mapToLong(this::destination)
+                .anyMatch(session -> session != 0 && session != location(name));
     }
 
     private void start(String name, Consumer<Claim> grant) {

@@ -166,4 +166,20 @@ class PlacementTest {
         world.run(SECOND);
         assertThat(world.holder("a")).isEqualTo(2);
     }
+
+    @Test
+    void aGroupComesTogetherAgainAfterHalfAMove() {
+        offerEverywhere("db", DEFAULT);
+        offerEverywhere("web", DEFAULT.togetherWith("db").lock(LeaseWorld.AT_ONCE));
+        Request slow = world.held.iterator().next();
+        slow.onStop = () -> {};
+        assertThat(operate(new LeaseCommand.Move("db", "n2"))).isCompleted();
+        for (Request each : world.app(2).requests.values()) if (each.token == 0) each.release("");
+        world.run(SECOND);
+
+        assertThat(world.holder("web")).isNotEqualTo(2);
+        slow.app.giveUp(slow, "");
+        world.run(SECOND);
+        assertThat(world.holder("web")).isPositive().isEqualTo(world.holder("db"));
+    }
 }
