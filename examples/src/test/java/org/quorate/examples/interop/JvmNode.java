@@ -86,12 +86,12 @@ public final class JvmNode {
      * Starts a program of these tests that is an agent, too, and takes further arguments after configuration and
      * folder.
      */
-    static JvmNode withProgram(CorosyncCluster cluster, int host, Class<?> main, String... further) {
+    public static JvmNode withProgram(CorosyncCluster cluster, int host, Class<?> main, String... further) {
         return new JvmNode(cluster, host, main, further);
     }
 
     /** Starts it again after its end, with the same folder. */
-    void restart() {
+    public void restart() {
         if (process.alive()) throw new IllegalStateException("the agent of host " + host + " runs");
         process = spawn();
     }

@@ -35,6 +35,8 @@ final class RingChaosPlan {
         FREE,
         /** Nothing passes between {@code hosts} and all others. */
         SPLIT,
+        /** {@code hosts} receive nothing from the others, but are still heard. */
+        DEAFEN,
         /** Everything passes. */
         MEND
     }
@@ -66,7 +68,7 @@ final class RingChaosPlan {
     static List<Step> of(long seed, int hosts, List<Integer> agents, long end) {
         RingChaosPlan plan = new RingChaosPlan(seed);
         int killedFirst = plan.random.nextInt(agents.size());
-        for (int i = 0; i < agents.size(); i++) plan.agent(agents.get(i), i == killedFirst, end);
+        for (int i = 0; i < agents.size(); i++) plan.agent(agents.get(i), i == killedFirst, 30_000, end);
         plan.network(hosts, end);
         return plan.sorted();
     }
@@ -80,13 +82,21 @@ final class RingChaosPlan {
         return plan.sorted();
     }
 
+    /** A plan in which all hosts have agents, and the network is split, cut in one direction, and flaps, in turn. */
+    static List<Step> withUnsteadyNetwork(long seed, int hosts, long end) {
+        RingChaosPlan plan = new RingChaosPlan(seed);
+        for (int host = 1; host <= hosts; host++) plan.agent(host, host == 1, 70_000, end);
+        plan.unsteadyNetwork(hosts, end);
+        return plan.sorted();
+    }
+
     private List<Step> sorted() {
         steps.sort(Comparator.comparingLong(Step::at));
         return List.copyOf(steps);
     }
 
     /** One agent is killed soon, the others are paused; after that everything may happen to each. */
-    private void agent(int host, boolean killedFirst, long end) {
+    private void agent(int host, boolean killedFirst, long longestCalm, long end) {
         long now = killedFirst ? between(500, 4_000) : between(4_000, 12_000);
         for (int fault = killedFirst ? 0 : 5; now < end; fault = random.nextInt(10)) {
             long until;
@@ -99,21 +109,40 @@ final class RingChaosPlan {
                 until = now + (fault < 8 ? LONG_PAUSE : between(500, 8_000));
                 add(until, Kind.GO_ON, host);
             }
-            now = until + between(2_000, 30_000);
+            now = until + between(2_000, longestCalm);
         }
     }
 
     private void network(int hosts, long end) {
         for (long now = between(14_000, 24_000); now < end; now += between(8_000, 35_000)) {
-            TreeSet<Integer> side = new TreeSet<>();
-            while (side.isEmpty() || side.size() == hosts) {
-                side.clear();
-                for (int host = 1; host <= hosts; host++) if (random.nextBoolean()) side.add(host);
-            }
-            steps.add(new Step(now, Kind.SPLIT, List.copyOf(side)));
+            List<Integer> side = side(hosts);
+            steps.add(new Step(now, Kind.SPLIT, side));
             now += random.nextInt(3) == 0 ? between(300, 3_000) : between(3_000, 16_000);
-            steps.add(new Step(now, Kind.MEND, List.copyOf(side)));
+            steps.add(new Step(now, Kind.MEND, side));
         }
+    }
+
+    private void unsteadyNetwork(int hosts, long end) {
+        int fault = 0;
+        for (long now = between(14_000, 24_000); now < end; now += between(5_000, 15_000), fault++) {
+            List<Integer> side = side(hosts);
+            boolean flaps = fault % 3 == 2;
+            for (int cuts = flaps ? 5 : 1; cuts > 0; cuts--) {
+                steps.add(new Step(now, fault % 3 == 1 ? Kind.DEAFEN : Kind.SPLIT, side));
+                now += flaps ? between(200, 3_000) : between(3_000, 12_000);
+                steps.add(new Step(now, Kind.MEND, side));
+                now += between(200, 2_000);
+            }
+        }
+    }
+
+    private List<Integer> side(int hosts) {
+        TreeSet<Integer> side = new TreeSet<>();
+        while (side.isEmpty() || side.size() == hosts) {
+            side.clear();
+            for (int host = 1; host <= hosts; host++) if (random.nextBoolean()) side.add(host);
+        }
+        return List.copyOf(side);
     }
 
     private void disk(int host, long end) {
@@ -134,7 +163,7 @@ final class RingChaosPlan {
 
     /** How often each kind of fault is in a plan. */
     static String summary(List<Step> steps) {
-        return List.of(Kind.KILL, Kind.LEAVE, Kind.PAUSE, Kind.FILL, Kind.SPLIT).stream()
+        return List.of(Kind.KILL, Kind.LEAVE, Kind.PAUSE, Kind.FILL, Kind.SPLIT, Kind.DEAFEN).stream()
                 .map(kind -> kind + " "
                         + steps.stream().filter(step -> step.kind() == kind).count())
                 .collect(Collectors.joining(", "));

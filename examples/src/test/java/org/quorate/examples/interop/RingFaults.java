@@ -66,7 +66,8 @@ final class RingFaults {
                                 .output())
                         .contains("No space left");
             case FREE -> cluster.in(host, "rm", ballast(host)).outputOrFail("rm");
-            case SPLIT -> split(step.hosts());
+            case SPLIT -> split(step.hosts(), true);
+            case DEAFEN -> split(step.hosts(), false);
             case MEND -> {
                 for (int each = 1; each <= cluster.layout().hosts(); each++)
                     for (int link = 0; link < cluster.layout().links(); link++) cluster.undeafen(each, link);
@@ -84,10 +85,11 @@ final class RingFaults {
         return cluster.hostFolder(host).resolve("data").resolve("ballast").toString();
     }
 
-    private void split(List<Integer> side) {
+    private void split(List<Integer> side, boolean bothWays) {
         int hosts = cluster.layout().hosts();
         for (int host = 1; host <= hosts; host++) {
             boolean inside = side.contains(host);
+            if (!inside && !bothWays) continue;
             Integer[] others = IntStream.rangeClosed(1, hosts)
                     .filter(other -> side.contains(other) != inside)
                     .boxed()

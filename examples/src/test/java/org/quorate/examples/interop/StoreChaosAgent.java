@@ -56,10 +56,7 @@ public final class StoreChaosAgent {
 
     /** Runs until the process is ended. */
     public static void main(String[] args) throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
-            thrown.printStackTrace();
-            Runtime.getRuntime().halt(3); // the test notices
-        });
+        TrafficAgent.haltOnUncaughtException();
         CompletableFuture<ClusterManager> starting = new CompletableFuture<>();
         Thread serving = TrafficAgent.serve(Path.of(args[0]), Path.of(args[1]), starting);
         ClusterManager node = starting.join();

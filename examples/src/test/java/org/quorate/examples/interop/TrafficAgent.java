@@ -27,6 +27,14 @@ public final class TrafficAgent {
         serving.join();
     }
 
+    /** Makes an exception that ends any thread end the process. */
+    static void haltOnUncaughtException() {
+        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
+            thrown.printStackTrace();
+            Runtime.getRuntime().halt(3); // the test notices
+        });
+    }
+
     /** Runs an agent on a thread of its own, which ends the process. Completes {@code node} when it has started. */
     static Thread serve(Path conf, Path dataDir, CompletableFuture<ClusterManager> node) {
         PrintWriter out = new PrintWriter(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
