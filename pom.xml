@@ -48,6 +48,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <grpc.version>1.85.1</grpc.version>
+    <curator.version>5.9.0</curator.version>
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -126,7 +126,7 @@
 
   <profiles>
     <profile>
-      <!-- the stores that StoreBesideRivals measures: jgroups-raft, and a client of etcd -->
+      <!-- what the store and the locks are measured beside: jgroups-raft, a client of etcd, and Curator -->
       <id>rivals</id>
       <activation>
         <activeByDefault>true</activeByDefault>
@@ -136,6 +136,53 @@
           <groupId>org.jgroups</groupId>
           <artifactId>jgroups-raft</artifactId>
           <version>${jgroups-raft.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.curator</groupId>
+          <artifactId>curator-recipes</artifactId>
+          <version>${curator.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>com.google.guava</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.apache.zookeeper</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.curator</groupId>
+          <artifactId>curator-test</artifactId>
+          <version>${curator.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>ch.qos.logback</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>com.google.guava</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.junit.jupiter</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.netty</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <!-- ZooKeeper needs it, and would bring an older Netty -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-handler</artifactId>
+          <version>${netty.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

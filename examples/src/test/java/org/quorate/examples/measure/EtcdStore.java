@@ -17,24 +17,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
 
 /** Three processes of etcd and a client of its gRPC interface, one connection for each node. Not encrypted. */
-final class EtcdStore implements StoreSide {
+final class EtcdStore implements StoreSide, LockSide {
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final MethodDescriptor<byte[], byte[]> PUT = MethodDescriptor.<byte[], byte[]>newBuilder()
-            .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName("etcdserverpb.KV/Put")
-            .setRequestMarshaller(new Bytes())
-            .setResponseMarshaller(new Bytes())
-            .build();
+    private static final MethodDescriptor<byte[], byte[]> PUT = method("etcdserverpb.KV/Put");
+    private static final MethodDescriptor<byte[], byte[]> GRANT = method("etcdserverpb.Lease/LeaseGrant");
+    private static final MethodDescriptor<byte[], byte[]> LOCK = method("v3lockpb.Lock/Lock");
+    private static final MethodDescriptor<byte[], byte[]> UNLOCK = method("v3lockpb.Lock/Unlock");
+    private static final int LEASE_SECONDS = 3600;
 
     private final List<Process> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private final AtomicInteger leases = new AtomicInteger();
     private final String endpoints;
     private final int leader;
 
@@ -118,20 +120,61 @@ final class EtcdStore implements StoreSide {
         ByteArrayOutputStream request = new ByteArrayOutputStream(value.length + 64);
         putField(request, 1, path.getBytes(StandardCharsets.UTF_8));
         putField(request, 2, value);
+        call(node, PUT, request);
+    }
+
+    /** Each client has one lease for all its calls, as a session of etcd's own client does. */
+    @Override
+    public Callable<AutoCloseable> lockClient(int node, String name) {
+        int lease = leases.incrementAndGet();
+        ByteArrayOutputStream grant = new ByteArrayOutputStream();
+        putField(grant, 1, LEASE_SECONDS);
+        putField(grant, 2, lease);
+        call(node, GRANT, grant);
+        ByteArrayOutputStream lock = new ByteArrayOutputStream();
+        putField(lock, 1, name.getBytes(StandardCharsets.UTF_8));
+        putField(lock, 2, lease);
+        ByteArrayOutputStream unlock = new ByteArrayOutputStream();
+        putField(unlock, 1, (name + "/" + Integer.toHexString(lease)).getBytes(StandardCharsets.UTF_8));
+        return () -> {
+            call(node, LOCK, lock);
+            return () -> call(node, UNLOCK, unlock);
+        };
+    }
+
+    private void call(int node, MethodDescriptor<byte[], byte[]> method, ByteArrayOutputStream request) {
         ClientCalls.blockingUnaryCall(
                 channels.get(node),
-                PUT,
-                CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS),
+                method,
+                CallOptions.DEFAULT.withDeadlineAfter(LIMIT.toSeconds(), TimeUnit.SECONDS),
                 request.toByteArray());
+    }
+
+    private static MethodDescriptor<byte[], byte[]> method(String name) {
+        return MethodDescriptor.<byte[], byte[]>newBuilder()
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(name)
+                .setRequestMarshaller(new Bytes())
+                .setResponseMarshaller(new Bytes())
+                .build();
     }
 
     /** Writes a field of type {@code bytes} in the format of Protocol Buffers. */
     private static void putField(ByteArrayOutputStream out, int number, byte[] value) {
         out.write((number << 3) | 2);
-        int length = value.length;
-        for (; length > 0x7f; length >>>= 7) out.write((length & 0x7f) | 0x80);
-        out.write(length);
+        putVarint(out, value.length);
         out.writeBytes(value);
+    }
+
+    private static void putField(ByteArrayOutputStream out, int number, int value) {
+        out.write(number << 3);
+        putVarint(out, value);
+    }
+
+    private static void putVarint(ByteArrayOutputStream out, int value) {
+        int rest = value;
+        for (; rest > 0x7f; rest >>>= 7) out.write((rest & 0x7f) | 0x80);
+        out.write(rest);
     }
 
     @Override

@@ -4,10 +4,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
+import org.quorate.Lease;
 import org.quorate.LinkConfig;
 import org.quorate.NodeConfig;
 import org.quorate.StoreReplica;
@@ -16,7 +18,7 @@ import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
 
 /** Nodes of Quorate in this JVM, one link, aes256 and sha256, default timers. */
-final class QuorateStore implements StoreSide {
+final class QuorateStore implements StoreSide, LockSide {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final Path directory;
@@ -55,6 +57,13 @@ final class QuorateStore implements StoreSide {
         return nodes.get(node);
     }
 
+    /** Returns the sum of a counter over all nodes. */
+    long counter(String name) {
+        return nodes.stream()
+                .mapToLong(node -> node.status().join().counters().get(name))
+                .sum();
+    }
+
     /** Starts a node that was closed. */
     void start(int node) {
         nodes.set(node, builder(node).start());
@@ -87,6 +96,14 @@ final class QuorateStore implements StoreSide {
     @Override
     public void put(int node, String path, byte[] value) {
         nodes.get(node).store().put(path, value).join();
+    }
+
+    @Override
+    public Callable<AutoCloseable> lockClient(int node, String name) {
+        return () -> {
+            Lease lease = nodes.get(node).locks().acquire(name).join();
+            return () -> lease.release().join();
+        };
     }
 
     @Override

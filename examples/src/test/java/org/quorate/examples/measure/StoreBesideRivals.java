@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.quorate.examples.json.JsonObject;
 
 /**
  * Compares the replicated store with etcd and jgroups-raft: values of 1 KiB, three nodes on the loopback, all on the
@@ -34,7 +33,7 @@ public final class StoreBesideRivals {
 
     private final Path directory;
     private final Duration duration;
-    private final Map<String, Map<String, List<Double>>> results = new LinkedHashMap<>();
+    private final Results results = new Results();
 
     private StoreBesideRivals(Path directory, Duration duration) {
         this.directory = directory;
@@ -51,7 +50,7 @@ public final class StoreBesideRivals {
             StoreBesideRivals figures = new StoreBesideRivals(directory, duration);
             figures.compare(quorate, rounds);
             figures.measure(new StoreTimes(quorate), rounds, idle);
-            figures.summary();
+            figures.results.summary();
         } finally {
             delete(directory);
         }
@@ -72,18 +71,18 @@ public final class StoreBesideRivals {
     }
 
     private void round(Map<String, StoreSide> sides) throws IOException {
-        report("disk", Map.of("fdatasyncMillis", syncMillis()));
+        results.report("disk", Map.of("fdatasyncMillis", syncMillis(directory)));
         sides.forEach((name, side) ->
-                report(name + ", 1 writer", figures(StoreLoad.run(side, List.of(side.bestNode()), duration))));
+                results.report(name + ", 1 writer", figures(StoreLoad.run(side, List.of(side.bestNode()), duration))));
         List<Integer> everywhere = IntStream.range(0, WRITERS)
                 .map(writer -> writer % StoreSide.NODES)
                 .boxed()
                 .toList();
         sides.forEach((name, side) ->
-                report(name + ", " + WRITERS + " writers", figures(StoreLoad.run(side, everywhere, duration))));
+                results.report(name + ", " + WRITERS + " writers", figures(StoreLoad.run(side, everywhere, duration))));
     }
 
-    private static Map<String, Double> figures(StoreLoad load) {
+    static Map<String, Double> figures(StoreLoad load) {
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("p50Millis", load.millis(50));
         figures.put("p99Millis", load.millis(99));
@@ -93,40 +92,17 @@ public final class StoreBesideRivals {
 
     private void measure(StoreTimes times, int rounds, Duration idle) throws Exception {
         for (int round = 0; round < rounds; round++) {
-            report("reads in one thread", Map.of("perSecond", times.readsPerSecond(duration)));
-            report("write after a node has left", Map.of("millis", times.leaveToWriteMillis()));
-            report("write after a node has joined", Map.of("millis", times.joinToWriteMillis()));
+            results.report("reads in one thread", Map.of("perSecond", times.readsPerSecond(duration)));
+            results.report("write after a node has left", Map.of("millis", times.leaveToWriteMillis()));
+            results.report("write after a node has joined", Map.of("millis", times.joinToWriteMillis()));
         }
-        report("idle", times.idle(idle));
-        report("disk", Map.of("fdatasyncMillis", syncMillis()));
-        report("new node, 127 MiB", times.newNode(duration));
-    }
-
-    private void report(String what, Map<String, Double> figures) {
-        JsonObject line = JsonObject.withSchema().put("what", what);
-        figures.forEach((name, value) -> {
-            line.put(name, round(value));
-            results.computeIfAbsent(what, each -> new LinkedHashMap<>())
-                    .computeIfAbsent(name, each -> new ArrayList<>())
-                    .add(value);
-        });
-        System.out.println(line);
-    }
-
-    private void summary() {
-        results.forEach((what, figures) -> figures.forEach((name, values) -> {
-            Collections.sort(values);
-            System.out.println(JsonObject.withSchema()
-                    .put("what", what)
-                    .put("runs", values.size())
-                    .put(name, round(values.get(values.size() / 2)))
-                    .put("least", round(values.get(0)))
-                    .put("greatest", round(values.get(values.size() - 1))));
-        }));
+        results.report("idle", times.idle(idle));
+        results.report("disk", Map.of("fdatasyncMillis", syncMillis(directory)));
+        results.report("new node, 127 MiB", times.newNode(duration));
     }
 
     /** Returns the median time to append 4 KiB to a file and sync it. */
-    private double syncMillis() throws IOException {
+    static double syncMillis(Path directory) throws IOException {
         List<Long> nanos = new ArrayList<>();
         Path file = directory.resolve("sync");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -140,10 +116,6 @@ public final class StoreBesideRivals {
         Files.delete(file);
         Collections.sort(nanos);
         return nanos.get(SYNCS / 2) / 1e6;
-    }
-
-    private static double round(double value) {
-        return Math.round(value * 100) / 100.0;
     }
 
     /** Deletes a directory and everything in it. */

@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
@@ -27,6 +26,8 @@ import org.quorate.interop.Await;
 
 /** What only Quorate's store is measured for: reading, changes of the membership, a new node, and doing nothing. */
 record StoreTimes(QuorateStore nodes) {
+    static final String DISK_WRITES = "store.disk-writes";
+
     private static final long MAX_BYTES = 128L << 20;
     private static final int LARGE_VALUE = 1 << 16;
     /** Leaves 1 MiB for the writers. */
@@ -139,7 +140,7 @@ record StoreTimes(QuorateStore nodes) {
     Map<String, Double> idle(Duration duration) throws IOException {
         Await.pass(Duration.ofSeconds(5));
         FileTime start = FileTime.from(Instant.now());
-        long transactions = transactions();
+        long transactions = nodes.counter(DISK_WRITES);
         Await.pass(duration);
         long changedFiles = 0;
         for (int node = 0; node < StoreSide.NODES; node++)
@@ -147,12 +148,7 @@ record StoreTimes(QuorateStore nodes) {
                 for (Path file : files.toList())
                     if (Files.getLastModifiedTime(file).compareTo(start) > 0) changedFiles++;
             }
-        return Map.of("transactions", (double) transactions() - transactions, "changedFiles", (double) changedFiles);
-    }
-
-    private long transactions() {
-        return IntStream.range(0, StoreSide.NODES)
-                .mapToLong(node -> nodes.node(node).status().join().counters().get("store.disk-writes"))
-                .sum();
+        return Map.of("transactions", (double) nodes.counter(DISK_WRITES) - transactions, "changedFiles", (double)
+                changedFiles);
     }
 }
