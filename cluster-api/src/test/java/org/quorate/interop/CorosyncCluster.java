@@ -202,7 +202,16 @@ public final class CorosyncCluster implements AutoCloseable {
         logs.add(log);
         String pid = root("nsenter -t " + holder(host) + " -m -n -- " + words(command) + " </dev/null >>"
                 + Sandbox.quote(log.toString()) + " 2>&1 & echo $!");
-        return new HostProcess(sandbox, host, Long.parseLong(pid.strip()), log);
+        return new HostProcess(sandbox, host, pidIn(pid.strip()), log);
+    }
+
+    /** The shell may also report here that another of its processes was killed. */
+    private static long pidIn(String output) {
+        return output.lines()
+                .filter(line -> line.matches("[0-9]+"))
+                .mapToLong(Long::parseLong)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no process id in: " + output));
     }
 
     /** Runs a command on a host, for at most {@link #COMMAND_LIMIT}. */
