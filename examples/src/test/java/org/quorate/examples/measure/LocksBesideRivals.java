@@ -35,7 +35,7 @@ import org.quorate.interop.Await;
  */
 public final class LocksBesideRivals {
     private static final int MANY_LOCKS = 10_000;
-    private static final int WARM_UP_CALLS = 5000;
+    private static final int WARM_UP_CALLS = 2000;
     /** Everything that the transport sends for the ring, including its token. */
     private static final String MESSAGES = "sent.messages";
 
