@@ -33,7 +33,7 @@ public final class LockTimesNode {
         ClusterManager node = starting.join();
         NodeId victim = NodeId.of(Integer.parseInt(args[2]));
         boolean isSuccessor = node.self().id().equals(NodeId.of(1));
-if (isSuccessor) node.onView(view -> print("view"));
+        if (isSuccessor) node.onView(view -> print("view"));
         for (Takeover takeover : Takeover.values()) {
             if (node.self().id().equals(victim)) new Thread(() -> hold(node.locks(), takeover)).start();
             if (isSuccessor) new Thread(() -> takeOver(node.locks(), takeover, victim)).start();

@@ -56,10 +56,10 @@ public final class LockFailOver implements AutoCloseable {
     }
 
     private static void locks(String token, int runs, Results results) {
-List<String> totem = new ArrayList<>(List.of("token: " + token, "token_coefficient: 0"));
-if (Integer.parseInt(token) < 400) // the default ping timeout, half of it, would be below the minimum
-totem.addAll(List.of("interface {", "linknumber: 0", "knet_ping_interval: 100", "knet_ping_timeout: 200", "}"));
-try (LockFailOver ring = new LockFailOver(ClusterLayout.of(3).withTotem(totem.toArray(String[]::new)), 0)) {
+        List<String> totem = new ArrayList<>(List.of("token: " + token, "token_coefficient: 0"));
+        if (Integer.parseInt(token) < 400) // the default ping timeout, half of it, would be below the minimum
+        totem.addAll(List.of("interface {", "linknumber: 0", "knet_ping_interval: 100", "knet_ping_timeout: 200", "}"));
+        try (LockFailOver ring = new LockFailOver(ClusterLayout.of(3).withTotem(totem.toArray(String[]::new)), 0)) {
             for (int run = 0; run < runs; run++) {
                 results.report("cut, token " + token, ring.measure(() -> ring.cluster.isolate(ring.victim.host())));
                 ring.cluster.heal(ring.victim.host());

@@ -26,7 +26,7 @@ import org.quorate.interop.Await;
 /**
  * Compares locks with etcd's lock service and Curator's {@code InterProcessMutex}, set up as in
  * {@link StoreBesideRivals}. In each round, every side in turn has one client that acquires and releases a lock, and
- * then 32 and 1000 clients on all nodes that wait for one lock. At the end, Quorate alone idles with and without 10,000
+ * then 32 clients on all nodes that wait for one lock; Quorate also 1000. At the end, it idles with and without 10,000
  * locks. Prints {@link Results}.
  *
  * <pre>{@code
@@ -35,7 +35,7 @@ import org.quorate.interop.Await;
  */
 public final class LocksBesideRivals {
     private static final int MANY_LOCKS = 10_000;
-    private static final int WARM_UP_CALLS = 2000;
+    private static final int WARM_UP_ROUNDS = 2;
     /** Everything that the transport sends for the ring, including its token. */
     private static final String MESSAGES = "sent.messages";
 
@@ -70,16 +70,12 @@ public final class LocksBesideRivals {
         try (EtcdStore etcd = new EtcdStore(directory);
                 CuratorLocks curator = new CuratorLocks(directory)) {
             Map<String, LockSide> sides = new TreeMap<>(Map.of("etcd", etcd, "curator", curator, "quorate", quorate));
-            for (LockSide side : sides.values()) {
-                Callable<AutoCloseable> client = side.lockClient(side.bestNode(), "warm-up");
-                for (int i = 0; i < WARM_UP_CALLS; i++) client.call().close();
-            }
-            for (int round = 0; round < rounds; round++) {
+            for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
+                if (round == 0) results.clear();
                 results.report("disk", Map.of("fdatasyncMillis", StoreBesideRivals.syncMillis(directory)));
                 for (String name : sides.keySet()) report(name + ", acquire and release", alone(sides.get(name)));
-                for (int waiting : new int[] {32, 1000})
-                    for (String name : sides.keySet())
-                        report(name + ", hand-over, " + waiting + " waiting", handOver(sides.get(name), waiting));
+                for (String name : sides.keySet()) report(name + ", 32 waiting", handOver(sides.get(name), 32));
+                if (round >= 0) report("quorate, 1000 waiting", handOver(quorate, 1000));
             }
         }
     }
