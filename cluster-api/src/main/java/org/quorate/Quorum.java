@@ -1,5 +1,6 @@
 package org.quorate;
 
+import java.util.Optional;
 import java.util.List;
 import org.quorate.spi.QuorumState;
 
@@ -31,6 +32,11 @@ public interface Quorum {
 
     /** Explains the decision: which nodes are missing since when, and how to restore quorum. */
     QuorumExplanation explanation();
+
+    /** Returns the state of this node's quorum device; empty if none is configured. */
+    default Optional<QuorumDeviceStatus> device() {
+        return state().device();
+    }
 
     /** Returns the provider's own numbers, as {@code corosync-quorumtool} prints them. */
     QuorumState state();

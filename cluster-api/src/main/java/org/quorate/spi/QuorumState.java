@@ -1,5 +1,7 @@
 package org.quorate.spi;
 
+import java.util.Optional;
+import org.quorate.QuorumDeviceStatus;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +25,7 @@ import org.quorate.NodeId;
  * @param message why the node is quorate or not, with the missing nodes
  * @param basis how the provider decides
  * @param deviceVotes votes of the quorum device within the expected votes; 0 if none is configured
+ * @param device the state of this node's quorum device; empty if none is configured
  */
 public record QuorumState(
         boolean isQuorate,
@@ -34,7 +37,8 @@ public record QuorumState(
         List<NodeVotes> votes,
         String message,
         Basis basis,
-        int deviceVotes) {
+        int deviceVotes,
+        Optional<QuorumDeviceStatus> device) {
 
     /** The state before the first decision. */
     public static final QuorumState UNKNOWN =
@@ -54,6 +58,11 @@ public record QuorumState(
      */
     public static Builder builder(boolean quorate, String message) {
         return new Builder(quorate, message);
+    }
+
+    /** Returns a copy with the state of the quorum device. */
+    public QuorumState withDevice(QuorumDeviceStatus status) {
+        return new QuorumState(isQuorate, expectedVotes, highestExpected, totalVotes, quorum, flags, votes, message, basis, deviceVotes, Optional.of(status));
     }
 
     /** Returns one line for people: whether the node is quorate, and why. */
@@ -200,7 +209,8 @@ public record QuorumState(
                     votes,
                     message,
                     basis,
-                    deviceVotes);
+                    deviceVotes,
+                    Optional.empty());
         }
     }
 }
