@@ -74,6 +74,26 @@ public interface ClusterAdmin {
     CompletableFuture<ChangeReport> setTwoNode(boolean on);
 
     /**
+     * Gives the cluster a quorum device, so that half of the nodes can continue. Turns two-node mode off. Every node
+     * needs exactly one vote, and there must be no device yet. The certificate for the device reaches all nodes
+     * encrypted, including those that return or join later. A token is only used after all members have agreed, and
+     * not in a dry run. The report has a warning if this node has no vote of the device when the timeout ends.
+     *
+     * <p>Refused unless all nodes are online, all reach the device's port, and their number is even.
+     * {@link ChangeOptions#force} confirms that missing nodes are off, and accepts an odd number: the device then has
+     * one vote less than all nodes together (algorithm {@code lms} instead of {@code ffsplit}). Fails with
+     * {@link ClusterException.Code#CREDENTIAL_REFUSED} for a wrong token, and with
+     * {@link ClusterException.Code#KEY_UNUSABLE} for wrong certificates. Source: pvecm qdevice setup.
+     */
+    CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device);
+
+    /**
+     * Removes the quorum device and its certificate from all nodes. The device need not be running. Refused while a
+     * node is offline, unless {@link ChangeOptions#force} confirms that it is off. Source: pvecm qdevice remove.
+     */
+    CompletableFuture<ChangeReport> removeQuorumDevice();
+
+    /**
      * Replaces the key. Both keys are accepted until all members use the new one. A node that is offline fetches it
      * when it returns, authenticated by its certificate.
      */

@@ -1,5 +1,6 @@
 package org.quorate.internal;
 
+import org.quorate.Arbiter;
 import java.nio.file.Path;
 import java.util.List;
 import org.quorate.ClusterConfig;
@@ -23,6 +24,8 @@ public interface Implementation {
     }
 
     ClusterManager.Builder builder();
+
+Arbiter.Builder arbiterBuilder();
 
     String encode(JoinInfo info);
 

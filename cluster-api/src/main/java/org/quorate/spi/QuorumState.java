@@ -116,8 +116,27 @@ public record QuorumState(
      * @param votes zero or more
      * @param expectedVotes votes that this node expects, as it announced; 0 if unknown
      * @param state member, absent, or leaving
+     * @param device what the node has announced about its quorum device
      */
-    public record NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state) {}
+    public record NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state, Set<DeviceFlag> device) {
+/** Copies the set. */
+public NodeVotes { device = Set.copyOf(device); }
+
+/** Creates the votes of a node without a quorum device. */
+public NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state) { this(node, votes, expectedVotes, state, Set.of()); }
+}
+
+/** The values of the status column {@code Qdevice}. */
+public enum DeviceFlag {
+/** The node runs a client of the device. */
+REGISTERED,
+/** That client reports in time. */
+ALIVE,
+/** The device votes for the node. */
+VOTING,
+/** The device's vote alone makes the node's partition quorate. */
+MASTER_WINS
+}
 
     /** The state of a node from the quorum provider's view. */
     public enum NodeState {

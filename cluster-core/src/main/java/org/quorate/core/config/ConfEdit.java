@@ -117,6 +117,27 @@ public sealed interface ConfEdit {
         }
     }
 
+    /**
+     * Adds a quorum device.
+     *
+     * @param options keys below {@code quorum.device}, such as {@code net.host}
+     * @param allowsOdd whether the number of nodes may be odd
+     */
+    record AddDevice(SortedMap<String, String> options, boolean allowsOdd) implements ConfEdit {
+        @Override
+        public String phrase() {
+            return "adding the quorum device " + options.get("net.host");
+        }
+    }
+
+    /** Removes the quorum device. */
+    record RemoveDevice() implements ConfEdit {
+        @Override
+        public String phrase() {
+            return "removing the quorum device";
+        }
+    }
+
     /** Replaces the secret key. In the text, only the version changes. */
     record RotateKey() implements ConfEdit {
         @Override

@@ -38,7 +38,10 @@ public final class NodeFiles {
     static final String CA_KEY = "ca/ca.key";
     static final String NODE_CERTIFICATE = "node.pem";
     static final String NODE_KEY = "node.key";
-    /** Marks an unfinished creation. */
+    /** The directory with the certificates for the quorum device. */
+public static final String DEVICE = "qdevice";
+
+/** Marks an unfinished creation. */
     static final String PENDING = "create.pending";
 
     /** Marks an unfinished join. */
@@ -69,7 +72,7 @@ public final class NodeFiles {
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     /** Directories with files of a cluster. */
-    static final List<String> INNER = List.of("ca", "quorum");
+    static final List<String> INNER = List.of("ca", "quorum", DEVICE);
 
     private NodeFiles() {}
 
@@ -82,7 +85,7 @@ public final class NodeFiles {
         String file = name.substring(name.lastIndexOf('/') + 1);
         if (name.startsWith(BACKUP + "/") || name.startsWith(".sock/")) return Fate.KEPT;
         if (DurableFiles.isTemporary(file)) return Fate.DELETED;
-        if (name.startsWith("ringid_") || name.startsWith("quorum/") || name.startsWith("store.db"))
+        if (name.startsWith("ringid_") || name.startsWith("quorum/") || name.startsWith(DEVICE + "/") || name.startsWith("store.db"))
             return Fate.BACKED_UP;
         return switch (name) {
             case CONF, KEY, CA_CERTIFICATE, CA_KEY, NODE_CERTIFICATE, NODE_KEY, ROSTER, JOIN_MEMBERS -> Fate.BACKED_UP;

@@ -43,7 +43,7 @@ final class Enrolment {
         this.context = context;
         this.member = context.member();
         this.token = token;
-        this.replaced = token.map(member.tokens()::replaced).orElse("");
+        this.replaced = token.map(member.tokens()::subject).orElse("");
         this.request = request.withForce(mayReplace(request, source));
         this.key = key;
         this.joiner = CertificateRequest.joiner(key);

@@ -175,22 +175,8 @@ final class JoinAttempt {
         joiner.step(
                 JoinStep.AUTHENTICATING,
                 "authenticating to " + connection.welcome().node());
-        try (ScramClient proof = new ScramClient(credential, connection.binding(), joiner.random())) {
-            JoinMessage.Challenge challenge = connection.ask(proof.start(), JoinMessage.Challenge.class);
-            JoinMessage.Proof answer = proof.answer(challenge)
-                    .orElseThrow(() -> notProved(connection, "sent an invalid authentication challenge"));
-            if (!proof.isProvedBy(connection.ask(answer, JoinMessage.Accepted.class)))
-                throw notProved(connection, "does not know the credential");
-            connection.setAuthenticated();
-        }
-    }
-
-    private static JoinFailure notProved(MemberConnection connection, String what) {
-        return new JoinFailure(
-                Why.MEMBER_NOT_PROVED,
-                "the member at " + connection.member() + " " + what
-                        + "; another machine may be impersonating it, so no information about this node was sent");
-    }
+connection.authenticate(credential, joiner.random());
+}
 
     private void probe(Optional<ProbePlan> plan, PreflightCheck own) {
         if (plan.isEmpty() || joiner.probe().isEmpty()) {
@@ -318,7 +304,7 @@ final class JoinAttempt {
         }
         throw new JoinFailure(
                 Why.MALFORMED,
-                "the member at " + connection.member() + " sent invalid data for the new node; discarded it");
+                connection.peer() + " sent invalid data for the new node; discarded it");
     }
 
     /** Undoes the join if it is incomplete, and tells the member, which removes the node from the cluster again. */

@@ -32,7 +32,7 @@ public final class JoinServer implements AutoCloseable {
     private final ServerSocket socket;
     private final JoinLimits limits;
     private final JoinCounters counters;
-    private final JoinContext context;
+    private final Handler handler;
     private final ConnectionLimit sources;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final ThreadPoolExecutor sessions;
@@ -42,12 +42,17 @@ public final class JoinServer implements AutoCloseable {
     private final Thread acceptor;
     private volatile boolean closed;
 
-    private JoinServer(
-            ServerSocket socket, JoinLimits limits, JoinCounters counters, JoinContext context, ThreadFactory threads) {
+    /** Serves one connection, on a thread that may block. */
+interface Handler {
+void serve(Socket peer, String source, SessionTimeout timeout);
+}
+
+private JoinServer(
+            ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
         this.socket = socket;
         this.limits = limits;
         this.counters = counters;
-        this.context = context;
+        this.handler = handler;
         this.sources = new ConnectionLimit(limits.perSource());
         this.sessions = new ThreadPoolExecutor(
                 limits.sessions(),
@@ -74,7 +79,17 @@ public final class JoinServer implements AutoCloseable {
             JoinMember member, InetSocketAddress bind, JoinLimits limits, ThreadFactory threads) {
         JoinCounters counters = new JoinCounters();
         JoinContext context = new JoinContext(member, limits, counters);
-        JoinServer server = new JoinServer(bound(bind), limits, counters, context, threads);
+        return start(bound("join", bind), limits, counters, (peer, source, timeout) -> new JoinSession(context, peer, source, timeout).run(), threads);
+}
+
+/** Opens the setup port of an arbiter, on which clusters exchange a token for a certificate. */
+public static JoinServer start(ArbiterTokens tokens, InetSocketAddress bind, ThreadFactory threads) {
+JoinCounters counters = new JoinCounters();
+return start(bound("setup", bind), JoinLimits.USUAL, counters, (peer, source, timeout) -> counters.add(tokens.serve(peer, timeout)), threads);
+}
+
+private static JoinServer start(ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
+JoinServer server = new JoinServer(socket, limits, counters, handler, threads);
         boolean done = false;
         try {
             server.timeouts.prestartCoreThread(); // creating a thread later could fail
@@ -86,7 +101,7 @@ public final class JoinServer implements AutoCloseable {
         }
     }
 
-    private static ServerSocket bound(InetSocketAddress bind) {
+    private static ServerSocket bound(String purpose, InetSocketAddress bind) {
         ServerSocket socket = null;
         boolean done = false;
         try {
@@ -98,7 +113,7 @@ public final class JoinServer implements AutoCloseable {
         } catch (IOException refused) {
             throw new ClusterException(
                     Code.PORT_BUSY,
-                    "cannot open the join port " + bind + " (" + refused.getMessage()
+                    "cannot open the " + purpose + " port " + bind + " (" + refused.getMessage()
                             + "); stop the process that uses it or choose another port",
                     refused);
         } finally {
@@ -116,7 +131,10 @@ public final class JoinServer implements AutoCloseable {
         return counters.all();
     }
 
-    private void acceptAll() {
+    /** Returns the numbers of refused and dropped connections by reason, without zeros. */
+public Map<String, Long> refusals() { return counters.refusals(); }
+
+private void acceptAll() {
         new ServiceLoop("the join port " + address(), () -> closed).run(() -> take(socket.accept()));
     }
 
@@ -144,7 +162,7 @@ public final class JoinServer implements AutoCloseable {
 
     private void runSession(Socket peer, String source, SessionTimeout timeout) {
         try {
-            new JoinSession(context, peer, source, timeout).run();
+            handler.serve(peer, source, timeout);
         } finally {
             end(peer, source, timeout);
         }

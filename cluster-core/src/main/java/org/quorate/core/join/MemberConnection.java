@@ -1,5 +1,7 @@
 package org.quorate.core.join;
 
+import org.quorate.core.join.auth.Credential;
+import org.quorate.core.join.auth.ScramClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,19 +25,21 @@ import org.quorate.core.pki.Identity;
 
 /** A connection to a member's join port. Reports every error as a {@link JoinFailure}. Used by one thread. */
 final class MemberConnection implements AutoCloseable {
-    private final String member;
+    private final String peer;
     private final JoinTimes times;
     private final JoinConnection connection;
     private Welcome welcome = new Welcome(0, 0, "", "", "", "", 0);
 
-    private MemberConnection(String member, JoinTimes times, JoinConnection connection) {
-        this.member = member;
+    private MemberConnection(String peer, JoinTimes times, JoinConnection connection) {
+        this.peer = peer;
         this.times = times;
         this.connection = connection;
     }
 
-    /** The address of a member and the check of its certificate. */
-    record Target(String address, int port, Predicate<X509Certificate> accepted) {
+    /** The address of a member or an arbiter, and the check of its certificate. */
+    record Target(String role, String address, int port, Predicate<X509Certificate> accepted) {
+Target(String address, int port, Predicate<X509Certificate> accepted) { this("member", address, port, accepted); }
+
         /** Expects the fingerprint of the member's certificate or key. */
         static Target pinned(String address, int port, String fingerprint) {
             return new Target(address, port, shown -> Fingerprint.matches(fingerprint, shown));
@@ -49,16 +53,15 @@ final class MemberConnection implements AutoCloseable {
             LocalHost host,
             JoinTimes times,
             SecureRandom random) {
-        String member = target.address() + ", port " + target.port();
+        String peer = "the " + target.role() + " at " + target.address() + ", port " + target.port();
         InetAddress address = host.resolve(target.address()).stream()
                 .findFirst()
                 .orElseThrow(() -> new JoinFailure(
                         Why.UNREACHABLE,
-                        "cannot resolve the member's address " + target.address() + "; use a numeric address"));
+                        "cannot resolve the " + target.role() + "'s address " + target.address() + "; use a numeric address"));
         MemberConnection opened;
         try {
-            opened = new MemberConnection(
-                    member,
+            opened = new MemberConnection(peer,
                     times,
                     JoinConnection.connect(
                             new InetSocketAddress(address, target.port()),
@@ -71,7 +74,7 @@ final class MemberConnection implements AutoCloseable {
         } catch (Untrusted other) {
             throw new JoinFailure(
                     Why.FINGERPRINT_WRONG,
-                    "the certificate of the member at " + member + " has the fingerprint " + other.fingerprint()
+                    "the certificate of " + peer + " has the fingerprint " + other.fingerprint()
                             + " instead of the expected one; if the certificate was renewed, get the join information again"
                             + " from there; if it still shows the expected fingerprint, another machine"
                             + " answers at this address",
@@ -79,8 +82,8 @@ final class MemberConnection implements AutoCloseable {
         } catch (IOException failed) {
             throw new JoinFailure(
                     Why.UNREACHABLE,
-                    "cannot connect to the member at " + member + " (" + reason(failed)
-                            + "); check that it is running, its join port, and the firewalls",
+                    "cannot connect to " + peer + " (" + reason(failed)
+                            + "); check that it is running, the port, and the firewalls",
                     failed);
         }
         if (own.isPresent())
@@ -102,13 +105,13 @@ final class MemberConnection implements AutoCloseable {
         if (welcome.format() != JoinMessage.FORMAT || welcome.api() < NodeAddition.API_VERSION - 1)
             throw new JoinFailure(
                     Why.VERSION,
-                    "the member at " + member + " supports version " + welcome.api()
+                    peer + " supports version " + welcome.api()
                             + " of the join protocol, this node" + " version " + NodeAddition.API_VERSION
                             + "; install the same software version on both");
         if (!cluster.isEmpty() && !cluster.equals(welcome.cluster()))
             throw new JoinFailure(
                     Why.WRONG_CLUSTER,
-                    "the member at " + member + " belongs to the cluster " + welcome.cluster() + ", not to " + cluster);
+                    peer + " belongs to the cluster " + welcome.cluster() + ", not to " + cluster);
     }
 
     /** Accepts large messages from now on, because the member is authenticated. */
@@ -120,9 +123,21 @@ final class MemberConnection implements AutoCloseable {
         return welcome;
     }
 
-    String member() {
-        return member;
-    }
+    /** Returns the other side for messages: "the member at 10.0.0.1, port 5404". */
+String peer() { return peer; }
+
+/** Proves that this side knows {@code credential}, and checks that the other side does. */
+void authenticate(Credential credential, SecureRandom random) {
+try (ScramClient proof = new ScramClient(credential, binding(), random)) {
+JoinMessage.Proof answer = proof.answer(ask(proof.start(), JoinMessage.Challenge.class)).orElseThrow(() -> notProved("sent an invalid authentication challenge"));
+if (!proof.isProvedBy(ask(answer, JoinMessage.Accepted.class))) throw notProved("does not know the credential");
+setAuthenticated();
+}
+}
+
+private JoinFailure notProved(String what) {
+return new JoinFailure(Why.MEMBER_NOT_PROVED, peer + " " + what + "; another machine may be impersonating it, so no information about this node was sent");
+}
 
     /** Returns SHA-256 of the member's certificate. */
     byte[] binding() {
@@ -141,16 +156,16 @@ final class MemberConnection implements AutoCloseable {
             JoinMessage answer = connection.receive();
             if (type.isInstance(answer)) return type.cast(answer);
             if (answer instanceof JoinMessage.Refused refused) throw failure(refused);
-            throw new JoinFailure(Why.MALFORMED, "the member at " + member + " sent an unexpected answer");
+            throw new JoinFailure(Why.MALFORMED, peer + " sent an unexpected answer");
         } catch (InvalidMessage wrong) {
             throw new JoinFailure(
                     Why.MALFORMED,
-                    "the member at " + member + " sent an invalid message: " + wrong.getMessage(),
+                    peer + " sent an invalid message: " + wrong.getMessage(),
                     wrong);
         } catch (IOException broken) {
             throw new JoinFailure(
                     Why.UNREACHABLE,
-                    "lost the connection to the member at " + member + " (" + reason(broken) + "); try again",
+                    "lost the connection to " + peer + " (" + reason(broken) + "); try again",
                     broken);
         }
     }
@@ -160,7 +175,7 @@ final class MemberConnection implements AutoCloseable {
         try {
             connection.setReadTimeout(times.decision());
         } catch (IOException broken) {
-            throw new JoinFailure(Why.UNREACHABLE, "lost the connection to the member at " + member, broken);
+            throw new JoinFailure(Why.UNREACHABLE, "lost the connection to " + peer, broken);
         }
         return ask(question, type);
     }
@@ -176,7 +191,7 @@ final class MemberConnection implements AutoCloseable {
     }
 
     private JoinFailure failure(JoinMessage.Refused refused) {
-        String sentence = "the member at " + member + " refused: " + refused.sentence();
+        String sentence = peer + " refused: " + refused.sentence();
         return switch (refused.reason()) {
             case CREDENTIAL -> new JoinFailure(Why.CREDENTIAL_REFUSED, sentence);
             case TRY_LATER -> new JoinFailure(Why.TRY_LATER, sentence);

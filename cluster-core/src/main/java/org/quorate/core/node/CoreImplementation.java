@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.Arbiter;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
@@ -25,6 +26,9 @@ public final class CoreImplementation implements Implementation {
     }
 
     @Override
+public Arbiter.Builder arbiterBuilder() { return new ArbiterBuilder(); }
+
+@Override
     public String encode(JoinInfo info) {
         return JoinInfoJson.encode(info);
     }

@@ -150,7 +150,9 @@ final class MemberServices implements AutoCloseable {
         return end;
     }
 
-    ChangeService changes() {
+    LocalHost host() { return environment.host(); }
+
+ChangeService changes() {
         return changes;
     }
 
@@ -189,12 +191,13 @@ final class MemberServices implements AutoCloseable {
         closeAll(joinPort, probes, changes);
     }
 
-    private static void closeAll(@Nullable AutoCloseable... services) {
+    /** Closes each service that exists, even if an earlier one fails. */
+static void closeAll(@Nullable AutoCloseable... services) {
         for (AutoCloseable each : services) {
             try {
                 if (each != null) each.close();
             } catch (Exception | Error failure) {
-                LOG.warn("could not close a service of a node", failure);
+                LOG.warn("could not close a service", failure);
             }
         }
     }

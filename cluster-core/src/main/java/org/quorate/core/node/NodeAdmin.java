@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.QuorumDeviceConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -147,6 +148,14 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
+public CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device) {
+return future(() -> new DeviceSetup(node, services.get(), device, options).run());
+}
+
+@Override
+public CompletableFuture<ChangeReport> removeQuorumDevice() { return change(new ConfEdit.RemoveDevice()); }
+
+@Override
     public CompletableFuture<ChangeReport> rotateKey() {
         return change(new ConfEdit.RotateKey());
     }

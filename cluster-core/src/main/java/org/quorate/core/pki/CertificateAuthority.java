@@ -66,9 +66,12 @@ public final class CertificateAuthority {
 
     /** Creates the authority of a cluster. */
     public static CertificateAuthority create(String clusterName, Instant now, SecureRandom random) {
-        KeyPair pair = newKey(random);
-        X500Name name = name("Quorate cluster CA", uuid(random).toString(), clusterName);
-        X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), now, now.plus(CA_LIFE), random);
+        return create(name("Quorate cluster CA", uuid(random).toString(), clusterName), now, CA_LIFE, random);
+}
+
+static CertificateAuthority create(X500Name name, Instant now, Duration life, SecureRandom random) {
+KeyPair pair = newKey(random);
+        X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), now, now.plus(life), random);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -164,7 +167,7 @@ public final class CertificateAuthority {
         return found.length == 0 ? "" : found[0].getFirst().getValue().toString();
     }
 
-    private static X500Name name(String organization, String unit, String common) {
+    static X500Name name(String organization, String unit, String common) {
         return new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(BCStyle.O, organization)
                 .addRDN(BCStyle.OU, unit)
@@ -172,7 +175,7 @@ public final class CertificateAuthority {
                 .build();
     }
 
-    private static X509v3CertificateBuilder builder(
+    static X509v3CertificateBuilder builder(
             X500Name issuer, X500Name subject, PublicKey key, Instant now, Instant last, SecureRandom random) {
         Instant second = now.truncatedTo(ChronoUnit.SECONDS);
         BigInteger serial = new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
@@ -180,7 +183,7 @@ public final class CertificateAuthority {
                 issuer, serial, Date.from(second.minus(BEGINS_AGO)), Date.from(last), subject, key);
     }
 
-    private static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key)
+    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key)
             throws GeneralSecurityException {
         try {
             return new JcaX509CertificateConverter()
@@ -191,7 +194,7 @@ public final class CertificateAuthority {
     }
 
     /** Uses {@code random} as the only source of randomness. */
-    private static UUID uuid(SecureRandom random) {
+    static UUID uuid(SecureRandom random) {
         byte[] bytes = new byte[16];
         random.nextBytes(bytes);
         bytes[6] = (byte) ((bytes[6] & 0x0F) | 0x40);

@@ -61,17 +61,22 @@ public final class Pem {
     }
 
     public static PrivateKey key(byte[] text) throws GeneralSecurityException {
+return key(text, "EC");
+}
+
+/** Reads a key of {@code algorithm}, EC or RSA. */
+public static PrivateKey key(byte[] text, String algorithm) throws GeneralSecurityException {
         Matcher pem = KEY.matcher(new String(text, StandardCharsets.US_ASCII));
         if (!pem.matches()) throw new InvalidKeySpecException("not a private key in PEM");
         try {
             byte[] der = Base64.getMimeDecoder().decode(pem.group(1));
             try {
-                return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(der));
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
             } finally {
                 Arrays.fill(der, (byte) 0);
             }
         } catch (IllegalArgumentException | InvalidKeySpecException damaged) {
-            throw new InvalidKeySpecException("not an EC key"); // the cause could reveal parts of the key
+            throw new InvalidKeySpecException("not an " + algorithm + " key"); // the cause could reveal parts of the key
         }
     }
 }

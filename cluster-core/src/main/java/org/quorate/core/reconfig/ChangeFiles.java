@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+import org.quorate.core.files.DeviceCertificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a node that a change of the configuration replaces: first the key, then corosync.conf, then the roster.
+ * The files of a node that a change of the configuration replaces: first the keys, then corosync.conf, then the roster.
  * After a crash in between, they are completed from the store. Every method blocks. Thread-safe, also with other objects
  * for the same directory.
  */
@@ -175,7 +176,7 @@ public final class ChangeFiles {
                     folder,
                     keep());
         if (committed.sealedKey().isPresent()) placeKey(committed.sealedKey().get());
-        place(committed.text(), committed.roster());
+        place(here, committed.text(), committed.roster());
     }
 
     private static long version(String text) {
@@ -219,30 +220,48 @@ public final class ChangeFiles {
                 || (theirs == ours && sameKey && revision <= here.roster().revision())) return false;
         if (here.isEdited()) keep();
         if (!sameKey) clusterFiles.writeKey(here.conf(), key);
-        place(text, revision == 0 ? here.rosterText() : roster);
+        place(here, text, revision == 0 ? here.rosterText() : roster);
         return true;
     }
 
     /** Returns the revision of a roster; 0 if it does not belong to {@code text}. */
     private static long revision(String roster, String text) {
-        try {
-            Roster read = Roster.parse(roster.getBytes(StandardCharsets.UTF_8));
-            return read.digest().equals(Digests.of(text)) ? read.revision() : 0;
-        } catch (Malformed none) {
-            return 0;
-        }
+        return parsed(roster).filter(read -> read.digest().equals(Digests.of(text))).map(Roster::revision).orElse(0L);
+}
+
+private static Optional<Roster> parsed(String roster) {
+try { return Optional.of(Roster.parse(roster.getBytes(StandardCharsets.UTF_8))); } catch (Malformed none) { return Optional.empty(); }
     }
 
     private Path confFile() {
         return NodeDirectory.at(folder).confFile();
     }
 
-    private void place(String text, String roster) throws IOException {
+    private void place(Stored here, String text, String roster) throws IOException {
+Optional<SealedDevice> device = parsed(roster).flatMap(Roster::device);
+if (device.isPresent()) placeDevice(device.get());
+else if (here.roster().device().isPresent()) DeviceCertificates.delete(folder.resolve(NodeFiles.DEVICE), files);
         if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes(confFile()))) clusterFiles.writeConf(text);
         files.replace(folder.resolve(ROSTER), roster.getBytes(StandardCharsets.UTF_8), PUBLIC);
     }
 
-    private void placeKey(SealedKey sealed) throws IOException {
+    private void placeDevice(SealedDevice sealed) throws IOException {
+Optional<DeviceCertificates> device = device(sealed);
+if (device.isPresent()) device.get().write(folder.resolve(NodeFiles.DEVICE), files);
+}
+
+/** Decrypts the certificates for the quorum device; empty if this node cannot, which must not block other changes. */
+Optional<DeviceCertificates> device(SealedDevice sealed) {
+try {
+return Optional.of(sealed.open(NodeDirectory.at(folder).identity()));
+} catch (ClusterException unreadable) {
+LOG.warn("{}: cannot read the key for the quorum device ({}); if the directory qdevice is missing here, copy it"
+ + " from another node", folder, unreadable.getMessage());
+return Optional.empty();
+}
+}
+
+private void placeKey(SealedKey sealed) throws IOException {
         CorosyncConf present = ConfFile.read(confFile());
         Path place = clusterFiles.keyFile(present);
         byte[] former = Files.exists(place) ? bytes(place) : new byte[0];

@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+import org.quorate.core.files.DeviceCertificates;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -50,12 +51,17 @@ final class ChangePlan {
      * @param certificate of the new node; empty for none
      * @param votes that the new node gets when it is in the ring for the first time
      * @param node that the edit removes, or that has arrived
+     * @param device the certificates for a new quorum device
      */
-    record Wish(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node) {
+    record Wish(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node, Optional<DeviceCertificates> device) {
         /** Publishes this node's certificate. */
         static final Wish CERTIFICATE = new Wish(Optional.empty(), Purpose.CHANGE, "", 0, OptionalInt.empty());
 
-        static Wish of(ConfEdit edit) {
+        Wish(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node) {
+this(edit, purpose, certificate, votes, node, Optional.empty());
+}
+
+static Wish of(ConfEdit edit) {
             return new Wish(Optional.of(edit), Purpose.CHANGE, "", 0, OptionalInt.empty());
         }
 
@@ -71,7 +77,16 @@ final class ChangePlan {
                     hasVotes ? Optional.empty() : Optional.of(edit), Purpose.ARRIVAL, "", votes, OptionalInt.of(node));
         }
 
-        boolean isUndo() {
+        Wish with(Optional<DeviceCertificates> certificates) {
+return new Wish(edit, purpose, certificate, votes, node, certificates);
+}
+
+/** Whether a quorum device is added or removed. */
+boolean changesDevice() {
+return edit.filter(it -> it instanceof ConfEdit.AddDevice || it instanceof ConfEdit.RemoveDevice).isPresent();
+}
+
+boolean isUndo() {
             return purpose == Purpose.UNDO;
         }
     }
@@ -102,7 +117,8 @@ final class ChangePlan {
             List<String> warnings,
             Optional<Wish> undo) {}
 
-    private final Stored stored;
+    private final ChangeFiles files;
+private final Stored stored;
     private final ClusterConfig before;
     private final int self;
     private final Optional<String> ownCertificate;
@@ -111,11 +127,12 @@ final class ChangePlan {
     private final List<String> warnings = new ArrayList<>();
     private final List<Objection> objections = new ArrayList<>();
 
-    ChangePlan(Stored stored, int self, Optional<String> ownCertificate, LocalHost host, SecureRandom random) {
+    ChangePlan(Stored stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
+this.files = files;
         this.stored = stored;
         this.before = stored.conf().toClusterConfig();
         this.self = self;
-        this.ownCertificate = ownCertificate;
+        this.ownCertificate = files.certificate();
         this.host = host;
         this.random = random;
     }
@@ -247,8 +264,31 @@ final class ChangePlan {
         ConfEdit edit = wish.edit().orElseThrow();
         if (edit instanceof ConfEdit.Votes votes) roster = roster.arrived(idOf(after, votes.node()));
         if (wish.purpose() == Purpose.ADMIT) roster = admitted(roster, after, wish);
-        return roster.next(after, text);
-    }
+        return withDevice(roster.next(after, text), after, wish);
+}
+
+/** Seals the key for the quorum device for the nodes of {@code roster}, so that new nodes can read it, too. */
+private Roster withDevice(Roster roster, ClusterConfig after, Wish wish) {
+if (!DeviceChecks.hasDevice(after)) return roster.withDevice(Optional.empty());
+Optional<DeviceCertificates> device = wish.changesDevice() ? wish.device() : roster.device().flatMap(files::device);
+if (device.isEmpty()) return roster;
+if (roster.nodes().isEmpty()) {
+object(Kind.NO_CERTIFICATE, "no node has a certificate, so the key for the quorum device cannot be distributed;"
+ + " run 'quorate updatecerts' first");
+return roster;
+}
+List<String> without = withoutCertificate(after, roster);
+if (wish.changesDevice() && !without.isEmpty())
+warnings.add("the key for the quorum device does not reach " + String.join(", ", without)
+ + ", which have no certificate that the cluster knows; set it up there by hand");
+if (!roster.revoked().equals(stored.roster().revoked()))
+warnings.add("the former node still has the key for the quorum device; erase its data directory");
+return roster.withDevice(Optional.of(SealedDevice.of(device.get(), roster.certificates(), random)));
+}
+
+private static List<String> withoutCertificate(ClusterConfig config, Roster roster) {
+return config.nodes().stream().filter(node -> !roster.nodes().containsKey(node.id().value())).map(NodeConfig::displayName).toList();
+}
 
     private static int idOf(ClusterConfig config, String nameOrId) {
         return config.nodes().stream()
@@ -276,11 +316,10 @@ final class ChangePlan {
         byte[] key = new byte[ClusterFiles.KEY_BYTES];
         try {
             random.nextBytes(key);
-            List<String> certificates =
-                    roster.nodes().values().stream().map(Roster.Entry::pem).toList();
+            
             return new SealedKey(
                     Digests.ofKey(key),
-                    Base64.getEncoder().encodeToString(KeyEnvelope.seal(key, certificates, random)));
+                    Base64.getEncoder().encodeToString(KeyEnvelope.seal(key, roster.certificates(), random)));
         } catch (ClusterException unfit) {
             object(Kind.NO_CERTIFICATE, String.valueOf(unfit.getMessage()));
             return new SealedKey("", "");
@@ -291,10 +330,7 @@ final class ChangePlan {
 
     /** Whether the key can be given to all nodes safely. A removal is made without it. */
     private boolean mayRotate(ClusterConfig after, Roster roster, ConfEdit edit) {
-        List<String> without = after.nodes().stream()
-                .filter(node -> !roster.nodes().containsKey(node.id().value()))
-                .map(NodeConfig::displayName)
-                .toList();
+        List<String> without = withoutCertificate(after, roster);
         if (without.isEmpty()) return true;
         String sentence = "the key cannot be given to " + String.join(", ", without)
                 + " safely, which have no certificate that the cluster knows";

@@ -1,5 +1,7 @@
 package org.quorate.core.reconfig;
 
+import org.quorate.core.files.DeviceCertificates;
+import java.util.function.Supplier;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -240,7 +242,21 @@ public final class ChangeService implements AutoCloseable {
         return make(Wish.of(edit), options);
     }
 
-    /** Lists a node with its certificate. It gets its votes when it is in the ring for the first time. */
+    /**
+     * Adds a quorum device.
+     *
+     * @param certificates may use up a token, so it is called only after all members have agreed, and not in a dry run
+     */
+public CompletableFuture<ChangeReport> addDevice(ConfEdit.AddDevice edit, Supplier<Optional<DeviceCertificates>> certificates, ChangeOptions options) {
+Wish wish = Wish.of(edit);
+if (options.isDryRun()) return make(wish, options);
+return submit(options, rest -> {
+new ConfigChange(context, wish, rest.onProgress(step -> {})).rehearse();
+return new ConfigChange(context, wish.with(certificates.get()), rest).run();
+});
+}
+
+/** Lists a node with its certificate. It gets its votes when it is in the ring for the first time. */
     public CompletableFuture<ChangeReport> admit(
             NodeAddition.Request request, String certificatePem, ChangeOptions options) {
         return submit(options, rest -> {
@@ -263,11 +279,11 @@ public final class ChangeService implements AutoCloseable {
 
     /**
      * With these options, Corosync counts nodes instead of votes, or gives a node without votes quorum: then two parts
-     * of a cluster can be quorate.
+     * of a cluster can be quorate. A quorum device requires one vote for every node.
      */
     private boolean canHaveNoVotes() {
         var options = files.read().conf().toClusterConfig().quorumOptions();
-        return Stream.of("auto_tie_breaker", "last_man_standing", "allow_downscale")
+        return Stream.of("auto_tie_breaker", "last_man_standing", "allow_downscale", "device.model")
                 .allMatch(name -> options.getOrDefault(name, "0").equals("0"));
     }
 

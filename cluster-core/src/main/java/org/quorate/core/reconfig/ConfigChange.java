@@ -96,6 +96,7 @@ final class ConfigChange {
     private final long deadline;
     private final List<String> warnings = new ArrayList<>();
     private boolean isProbing;
+private boolean isRehearsal;
     /** The version of the store that is edited. */
     private long edited;
     /** Whether the change may have been made. */
@@ -168,13 +169,19 @@ final class ConfigChange {
         return CommittedConfig.in(store).map(CommittedConfig::storeVersion).orElse(0L);
     }
 
-    private ChangeReport attempt() {
+    /** Throws the {@link ChangeException} that {@link #run} would throw, but changes nothing. */
+void rehearse() {
+isRehearsal = true;
+ChangeReport unused = run();
+}
+
+private ChangeReport attempt() {
         edited = storeVersion(cluster.known());
         Optional<CommittedConfig> present = latest();
         edited = present.map(CommittedConfig::storeVersion).orElse(0L);
         present.ifPresent(keeper::install);
         Stored stored = files.read();
-        Planned planned = new ChangePlan(stored, cluster.self(), files.certificate(), host, random).make(wish, present);
+        Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(wish, present);
         warnings.addAll(planned.warnings());
         List<Objection> objections = new ArrayList<>(planned.objections());
         Optional<CommittedConfig> next = planned.next();
@@ -182,7 +189,8 @@ final class ConfigChange {
             if (next.isPresent()) objections.addAll(check(stored, planned, next.get()));
             if (options.isDryRun()) return report(stored, planned, objections);
             if (!objections.isEmpty() || next.isEmpty()) throw ChangeErrors.of(objections, planned.text());
-            progress(Step.COMMITTING);
+            if (isRehearsal) return report(stored, planned, objections);
+progress(Step.COMMITTING);
             commit(next.get(), present);
             isProbing = false;
         } finally {
@@ -231,7 +239,8 @@ final class ConfigChange {
     private List<Objection> check(Stored stored, Planned planned, CommittedConfig next) {
         List<Objection> objections = new ArrayList<>();
         if (planned.needsReload()) strangers(planned.removed()).ifPresent(objections::add);
-        Optional<ProbeSettings> probing = probeSettings(stored, planned);
+        if (wish.changesDevice() && !options.isForced()) objections.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
+Optional<ProbeSettings> probing = probeSettings(stored, planned);
         progress(probing.isPresent() ? Step.PROBING : Step.CHECKING);
         Optional<CommittedConfig.SealedKey> newKey = planned.hasNewKey() ? next.sealedKey() : Optional.empty();
         Replies replies = cluster.ask(

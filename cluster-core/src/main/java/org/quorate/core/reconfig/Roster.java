@@ -25,6 +25,7 @@ import org.quorate.core.pki.KeyEnvelope;
  * @param nodes nodes with a certificate, by id; without Corosync daemons and nodes that were configured by hand
  * @param retiredIds ids of removed nodes, which new nodes get only on request
  * @param revoked SHA-256 of the public keys of removed nodes, written like {@link Entry#fingerprint}; the oldest first
+ * @param device the certificates for the quorum device, if a change has set it up
  */
 public record Roster(
         long configVersion,
@@ -32,7 +33,7 @@ public record Roster(
         long revision,
         SortedMap<Integer, Entry> nodes,
         SortedSet<Integer> retiredIds,
-        List<String> revoked) {
+        List<String> revoked, Optional<SealedDevice> device) {
     /** Maximum number of retired ids; beyond it, the lowest can be given again. */
     public static final int MAX_RETIRED = 4096;
     /** Maximum number of revoked keys; beyond it, the oldest are forgotten. They still belong to no node. */
@@ -73,7 +74,7 @@ public record Roster(
 
     /** Returns the roster of a configuration without certificates. */
     public static Roster none(long configVersion, String text) {
-        return new Roster(configVersion, Digests.of(text), 0, new TreeMap<>(), new TreeSet<>(), List.of());
+        return new Roster(configVersion, Digests.of(text), 0, new TreeMap<>(), new TreeSet<>(), List.of(), Optional.empty());
     }
 
     /** Returns the next revision for {@code text}, without the nodes that are not in {@code config}. */
@@ -83,7 +84,7 @@ public record Roster(
             Entry entry = nodes.get(node.id().value());
             if (entry != null) kept.put(node.id().value(), entry);
         }
-        return new Roster(config.configVersion(), Digests.of(text), revision + 1, kept, retiredIds, revoked);
+        return new Roster(config.configVersion(), Digests.of(text), revision + 1, kept, retiredIds, revoked, device);
     }
 
     /** Returns a copy with an entry for a node, whose id is no longer retired. */
@@ -92,7 +93,7 @@ public record Roster(
         changed.put(id, entry);
         TreeSet<Integer> ids = new TreeSet<>(retiredIds);
         ids.remove(id);
-        return new Roster(configVersion, digest, revision, changed, ids, revoked);
+        return new Roster(configVersion, digest, revision, changed, ids, revoked, device);
     }
 
     /** Returns a copy without the node, whose id is retired. */
@@ -101,21 +102,21 @@ public record Roster(
         changed.remove(id);
         TreeSet<Integer> ids = new TreeSet<>(retiredIds);
         ids.add(id);
-        return new Roster(configVersion, digest, revision, changed, ids, revoked);
+        return new Roster(configVersion, digest, revision, changed, ids, revoked, device);
     }
 
     /** Returns a copy in which the public key with the fingerprint {@code key} is revoked; empty for none. */
     public Roster revoking(String key) {
         List<String> all = new ArrayList<>(revoked);
         if (!key.isEmpty() && !all.contains(key)) all.add(key);
-        return new Roster(configVersion, digest, revision, nodes, retiredIds, all);
+        return new Roster(configVersion, digest, revision, nodes, retiredIds, all, device);
     }
 
     /** Returns a copy without the node, whose id can be given again. */
     Roster forgetting(int id) {
         TreeMap<Integer, Entry> changed = new TreeMap<>(nodes);
         changed.remove(id);
-        return new Roster(configVersion, digest, revision, changed, retiredIds, revoked);
+        return new Roster(configVersion, digest, revision, changed, retiredIds, revoked, device);
     }
 
     /** Returns a copy in which the node has been in the ring. */
@@ -124,7 +125,17 @@ public record Roster(
         return entry == null ? this : with(id, entry.withPendingVotes(OptionalInt.empty()));
     }
 
-    /** Returns the id of the node with this certificate. */
+    /** Returns a copy with other certificates for the quorum device. */
+Roster withDevice(Optional<SealedDevice> sealed) {
+return new Roster(configVersion, digest, revision, nodes, retiredIds, revoked, sealed);
+}
+
+/** Returns the certificates of all nodes in PEM. */
+List<String> certificates() {
+return nodes.values().stream().map(Entry::pem).toList();
+}
+
+/** Returns the id of the node with this certificate. */
     public Optional<Integer> idOf(String fingerprint) {
         return nodes.entrySet().stream()
                 .filter(each -> each.getValue().fingerprint().equals(fingerprint))
@@ -153,16 +164,16 @@ public record Roster(
             entry.pendingVotes().ifPresent(votes -> each.with("pending_votes", votes));
             list.add(each);
         });
-        return new JsonObject()
-                .with("format", 1)
+        JsonObject json = new JsonObject().with("format", 1)
                 .with("config_version", configVersion)
                 .with("digest", digest)
                 .with("revision", revision)
                 .withObjects("nodes", list)
                 .withStrings(
                         "retired_ids", retiredIds.stream().map(String::valueOf).toList())
-                .withStrings("revoked", revoked)
-                .text();
+                .withStrings("revoked", revoked);
+device.ifPresent(sealed -> json.with("device", sealed.json()));
+return json.text();
     }
 
     /** Reads a text. */
@@ -183,7 +194,7 @@ public record Roster(
                 read.number("revision", 0, Long.MAX_VALUE),
                 nodes,
                 retired,
-                read.strings("revoked", MAX_REVOKED, 128));
+                read.strings("revoked", MAX_REVOKED, 128), read.has("device") ? Optional.of(SealedDevice.parse(read.object("device"))) : Optional.empty());
     }
 
     private static Entry entry(JsonObject in) throws Malformed {

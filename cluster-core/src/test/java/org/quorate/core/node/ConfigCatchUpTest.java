@@ -95,7 +95,7 @@ class ConfigCatchUpTest {
     private void write(Path folder, int version, String addressOfApple) throws IOException {
         String text = CONF.replace("VERSION", Integer.toString(version)).replace("APPLE", addressOfApple);
         Files.writeString(folder.resolve("corosync.conf"), text);
-        Roster roster = new Roster(1, "", version, entries, new TreeSet<>(), List.of())
+        Roster roster = new Roster(1, "", version, entries, new TreeSet<>(), List.of(), Optional.empty())
                 .next(CorosyncConf.parse(text, "test").toClusterConfig(), text);
         Files.write(folder.resolve("roster.json"), roster.text());
     }

@@ -90,7 +90,7 @@ final class ChangeLab implements AutoCloseable {
             entries.put(id, Roster.Entry.of(NAMES.get(id - 1), pem));
         }
         ClusterConfig config = CorosyncConf.parse(conf, "test").toClusterConfig();
-        Roster roster = new Roster(1, "", 0, entries, new TreeSet<>(), List.of()).next(config, conf);
+        Roster roster = new Roster(1, "", 0, entries, new TreeSet<>(), List.of(), Optional.empty()).next(config, conf);
         for (int id = 1; id <= count; id++) Files.write(of(id).resolve(ChangeFiles.ROSTER), roster.text());
     }
 

@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -62,7 +63,7 @@ class ConfigSimulationTest {
             String pem = directories.make(templates.get(id - 1), NAMES.get(id - 1), conf.toString());
             entries.put(id, Roster.Entry.of(NAMES.get(id - 1), pem));
         }
-        Roster roster = new Roster(1, "", 0, entries, new TreeSet<>(), List.of())
+        Roster roster = new Roster(1, "", 0, entries, new TreeSet<>(), List.of(), Optional.empty())
                 .next(CorosyncConf.parse(conf.toString(), "test").toClusterConfig(), conf.toString());
         for (Path each : templates)
             Files.writeString(each.resolve(ChangeFiles.ROSTER), new String(roster.text(), StandardCharsets.UTF_8));

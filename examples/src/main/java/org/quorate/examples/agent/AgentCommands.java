@@ -59,7 +59,8 @@ final class AgentCommands implements Consumer<AdminRequest> {
         all.put(
                 "explain",
                 report(StatusJson::explanation, s -> s.quorum().explanation().text()));
-        all.put("attributes", AgentCommands::attributes);
+        all.put("qdevice status", report(StatusJson::device, StatusText::device));
+all.put("attributes", AgentCommands::attributes);
         all.put(
                 "join-info",
                 (node, r) ->

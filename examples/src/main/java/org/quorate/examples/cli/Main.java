@@ -53,7 +53,7 @@ public final class Main extends GlobalOptions implements Runnable {
             JoinPasswordCommand.class,
             LinkCommand.class,
             SetCommand.class,
-            RotateKeyCommand.class,
+            QdeviceCommand.class, QnetdCommand.class, RotateKeyCommand.class,
             DelnodeCommand.class,
             LeaveCommand.class,
             ConfigCommand.class,
@@ -91,7 +91,7 @@ public final class Main extends GlobalOptions implements Runnable {
 
     /** Some commands print the warnings themselves, and the quickstart causes failures on purpose. */
     private static String logLevel(List<String> args) {
-        if (args.contains("agent")) return "info";
+        if (args.contains("agent") || args.contains("qnetd")) return "info";
         boolean hidden = Stream.of("create", "add", "quickstart").anyMatch(args::contains);
         return hidden && !args.contains("--verbose") ? "error" : "warn";
     }

@@ -1,5 +1,6 @@
 package org.quorate.examples.cli;
 
+import org.quorate.examples.quickstart.ArbiterQuickstart;
 import java.util.concurrent.Callable;
 import org.quorate.examples.quickstart.Quickstart;
 import picocli.CommandLine.Command;
@@ -7,9 +8,13 @@ import picocli.CommandLine.Command;
 /** {@code quorate quickstart}. */
 @Command(name = "quickstart", description = "Demonstrates a cluster of three nodes in this process.")
 final class QuickstartCommand extends QuorateCommand implements Callable<Integer> {
-    @Override
+    @Option(names = "--arbiter", description = "demonstrate two nodes and an arbiter instead")
+private boolean arbiter;
+
+@Override
     public Integer call() {
-        Quickstart.run(out());
+        if (arbiter) ArbiterQuickstart.run(out());
+else Quickstart.run(out());
         return 0;
     }
 }

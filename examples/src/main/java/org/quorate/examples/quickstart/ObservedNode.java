@@ -1,5 +1,6 @@
 package org.quorate.examples.quickstart;
 
+import java.util.function.Predicate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,7 +153,10 @@ final class ObservedNode implements ClusterListener, GroupListener {
                 && view.members().stream().map(Member::id).toList().equals(members);
     }
 
-    synchronized int groupSize() {
+    /** Returns whether the node has a quorum decision that meets {@code condition}. */
+synchronized boolean hasQuorum(Predicate<Quorum> condition) { return quorum != null && condition.test(quorum); }
+
+synchronized int groupSize() {
         return groupSize;
     }
 

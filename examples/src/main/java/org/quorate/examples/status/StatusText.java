@@ -1,5 +1,9 @@
 package org.quorate.examples.status;
 
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.quorate.QuorumDeviceStatus;
+import java.util.Set;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -10,6 +14,7 @@ import org.quorate.ClusterStatus;
 import org.quorate.Member;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.spi.QuorumState;
+import org.quorate.spi.QuorumState.DeviceFlag;
 
 /**
  * Reports on a node as text. {@link #status} and {@link #nodes} have the same labels, widths and order as
@@ -63,9 +68,7 @@ public final class StatusText {
         out.append('\n');
 
         heading(out, "Membership information");
-        tableHead(out);
-        for (Member member : status.view().members())
-            memberRow(out, hex(member.id().value()), member.votes(), address(member), member.equals(status.self()));
+        table(out, status, StatusText::hex, StatusText::address);
         return out.toString();
     }
 
@@ -73,9 +76,7 @@ public final class StatusText {
     public static String nodes(ClusterStatus status) {
         StringBuilder out = new StringBuilder(256).append('\n');
         heading(out, "Membership information");
-        tableHead(out);
-        for (Member member : status.view().members())
-            memberRow(out, member.id().toString(), member.votes(), member.name(), member.equals(status.self()));
+        table(out, status, Integer::toString, Member::name);
         return out.toString();
     }
 
@@ -103,7 +104,24 @@ public final class StatusText {
         return "Ring ID: " + status.view().id() + "\n" + status.quorum().message() + "\n\n" + table;
     }
 
-    /** Returns the attributes that each member publishes. */
+    /** Returns this node's connection to the quorum device. */
+public static String device(ClusterStatus status) {
+if (status.quorum().device().isEmpty()) return "The cluster has no quorum device.\n";
+QuorumDeviceStatus device = status.quorum().device().get();
+StringBuilder out = new StringBuilder();
+heading(out, "Qdevice information");
+field(out, "QNetd host:", device.address());
+field(out, "Algorithm:", device.algorithm());
+field(out, "Tie-breaker:", device.tieBreaker());
+field(out, "State:", device.isConnected() ? "Connected" : "Disconnected");
+field(out, "TLS active:", device.isSecure() ? "Yes" : "No");
+field(out, "Heuristics:", device.heuristics().name().toLowerCase(Locale.ROOT));
+field(out, "Vote:", device.vote().name().toLowerCase(Locale.ROOT));
+field(out, "Reason:", device.message());
+return out.toString();
+}
+
+/** Returns the attributes that each member publishes. */
     public static String attributes(ClusterStatus status) {
         TextTable table = new TextTable("Nodeid", "Name", "Attribute", "Value");
         for (Member member : status.view().members())
@@ -132,13 +150,28 @@ public final class StatusText {
         out.append(String.format(Locale.ROOT, "%-17s %s\n", label, value));
     }
 
-    private static void tableHead(StringBuilder out) {
-        out.append(String.format(Locale.ROOT, "%10s %10s %s\n", "Nodeid", "Votes", "Name"));
-    }
+/** With a quorum device, the table has a column for its flags and a last row for its votes. */
+private static void table(StringBuilder out, ClusterStatus status, IntFunction<String> id, Function<Member, String> name) {
+QuorumState quorum = status.quorum().state();
+boolean hasDevice = quorum.flags().contains(QuorumState.Flag.QDEVICE);
+String row = hasDevice ? "%10s %10s %10s %s\n" : "%10s %10s %4$s\n";
+out.append(String.format(Locale.ROOT, row, "Nodeid", "Votes", "Qdevice", "Name"));
+for (Member member : status.view().members())
+out.append(String.format(Locale.ROOT, row, id.apply(member.id().value()), member.votes(), words(deviceFlags(quorum, member)),
+ name.apply(member) + (member.equals(status.self()) ? " (local)" : "")));
+if (!hasDevice) return;
+boolean isVoting = deviceFlags(quorum, status.self()).contains(DeviceFlag.VOTING);
+out.append(String.format(Locale.ROOT, row, id.apply(0), isVoting ? quorum.deviceVotes() : 0, "", isVoting ? "Qdevice" : "Qdevice (votes " + quorum.deviceVotes() + ")"));
+}
 
-    private static void memberRow(StringBuilder out, String id, int votes, String name, boolean local) {
-        out.append(String.format(Locale.ROOT, "%10s %10d %s%s\n", id, votes, name, local ? " (local)" : ""));
-    }
+private static Set<DeviceFlag> deviceFlags(QuorumState quorum, Member member) {
+return quorum.votes().stream().filter(each -> each.node().equals(member.id())).map(QuorumState.NodeVotes::device).findFirst().orElse(Set.of());
+}
+
+private static String words(Set<DeviceFlag> flags) {
+if (!flags.contains(DeviceFlag.REGISTERED)) return "NR";
+return (flags.contains(DeviceFlag.ALIVE) ? "A" : "NA") + (flags.contains(DeviceFlag.VOTING) ? ",V" : ",NV") + (flags.contains(DeviceFlag.MASTER_WINS) ? ",MW" : ",NMW");
+}
 
     private static String hex(int id) {
         return String.format(Locale.ROOT, "0x%08x", id);

@@ -58,11 +58,11 @@ public final class TokenFile {
         this.random = random;
     }
 
-    private record Entry(String number, Instant end, String usedBy, String replaced, Verifier verifier) {
+    private record Entry(String number, Instant end, String usedBy, String subject, Verifier verifier) {
         JsonObject json() {
             JsonObject out = new JsonObject().with("number", number).with("end", end.toEpochMilli());
             if (!usedBy.isEmpty()) out.with("usedBy", usedBy);
-            if (!replaced.isEmpty()) out.with("replaced", replaced);
+            if (!subject.isEmpty()) out.with("subject", subject);
             return verifier.into(out);
         }
 
@@ -71,7 +71,7 @@ public final class TokenFile {
                     in.string("number", 16),
                     Instant.ofEpochMilli(in.number("end", 0, 1L << 50)),
                     in.stringOrEmpty("usedBy", 128),
-                    in.stringOrEmpty("replaced", 255),
+                    in.stringOrEmpty("subject", 255),
                     Verifier.read(in));
         }
     }
@@ -86,8 +86,8 @@ public final class TokenFile {
         return issue(life, "");
     }
 
-    /** Creates a token for a machine that replaces the node {@code replaced}; empty for a new node. */
-    public synchronized JoinToken issue(Duration life, String replaced) {
+    /** Creates a token with a {@link #subject}. */
+public synchronized JoinToken issue(Duration life, String subject) {
         if (life.compareTo(Duration.ofSeconds(1)) < 0 || life.compareTo(LONGEST_LIFE) > 0)
             throw new ClusterException(
                     Code.REFUSED, "a token is valid for 1 s to " + LONGEST_LIFE.toDays() + " days, not for " + life);
@@ -105,7 +105,7 @@ public final class TokenFile {
         char[] secret = token.secret();
         try {
             Verifier verifier = Verifier.of(secret, ITERATIONS, random);
-            all.add(new Entry(token.number(), clock.instant().plus(life), "", replaced, verifier));
+            all.add(new Entry(token.number(), clock.instant().plus(life), "", subject, verifier));
         } finally {
             Arrays.fill(secret, '\0');
         }
@@ -150,15 +150,15 @@ public final class TokenFile {
                         number,
                         found.get().end(),
                         joiner,
-                        found.get().replaced(),
+                        found.get().subject(),
                         found.get().verifier()));
         write(all);
         return true;
     }
 
-    /** Returns the node that the token's owner may replace; empty for none. */
-    public synchronized String replaced(String number) {
-        return find(current(), number).map(Entry::replaced).orElse("");
+    /** Returns the node that the token's owner may replace, or the cluster of an arbiter's token; empty for none. */
+    public synchronized String subject(String number) {
+        return find(current(), number).map(Entry::subject).orElse("");
     }
 
     /** Returns whether {@code joiner} could use the token now. */

@@ -154,7 +154,22 @@ public sealed interface JoinMessage {
      */
     record Finished(boolean joined) implements JoinMessage {}
 
-    /** Requests the current configuration and key. */
+    /**
+     * Requests a certificate from an arbiter, in place of {@link Check}.
+     *
+     * @param request PKCS#10 in Base64
+     */
+record Certify(String request) implements JoinMessage {}
+
+/**
+     * The arbiter's answer to {@link Certify}.
+     *
+     * @param authority the certificate of the arbiter's authority in PEM
+     * @param certificate the cluster's certificate in PEM
+     */
+record Certified(String authority, String certificate) implements JoinMessage {}
+
+/** Requests the current configuration and key. */
     record Renew() implements JoinMessage {}
 
     /**

@@ -1,0 +1,114 @@
+package org.quorate.core.node;
+
+import org.quorate.Arbiter;
+import org.quorate.core.pki.ArbiterAuthority;
+import org.quorate.core.files.ArbiterDirectory;
+import org.quorate.core.join.ArbiterTokens;
+import org.quorate.core.pki.CertificateRequest;
+import java.time.Clock;
+import org.quorate.ClusterException;
+import java.util.concurrent.CompletableFuture;
+import org.quorate.core.files.DirectoryLock;
+import org.quorate.core.files.Disk;
+import org.quorate.core.files.DurableFiles;
+import java.time.Duration;
+import org.quorate.core.files.HostDisk;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.quorate.core.join.JoinServer;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.core.system.OwnThread;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import org.quorate.internal.Services;
+import java.util.TreeMap;
+import java.security.cert.X509Certificate;
+import org.quorate.ClusterException.Code;
+
+/** An arbiter in its data directory: the authority, the setup port, and the provider's server for votes. */
+final class RunningArbiter implements Arbiter {
+    private final DirectoryLock lock;
+    private final ArbiterAuthority authority;
+    private final ArbiterTokens tokens;
+    private final ArbiterProvider.Server votes;
+    private final JoinServer setup;
+    private final int port;
+    private boolean isClosed;
+
+    private RunningArbiter(DirectoryLock lock, ArbiterAuthority authority, ArbiterTokens tokens, ArbiterProvider.Server votes, JoinServer setup) {
+        this.lock = lock;
+        this.authority = authority;
+        this.tokens = tokens;
+        this.votes = votes;
+        this.setup = setup;
+        this.port = votes.status().address().getPort();
+    }
+
+    /** Opens the directory and both ports, or none of them. Blocks. */
+    static Arbiter start(Path directory, InetSocketAddress forVotes, InetSocketAddress forSetup, boolean requiresTls) {
+        ArbiterProvider provider = Services.load(ArbiterProvider.class).stream().findFirst()
+                .orElseThrow(() -> new ClusterException(Code.PROVIDER_MISSING,
+                        "Arbiter has no implementation on the class path or module path; add cluster-quorum"));
+        SecureRandom random = new SecureRandom();
+        DirectoryLock lock = null;
+        ArbiterProvider.Server votes = null;
+        JoinServer setup = null;
+        Arbiter started = null;
+        try {
+            Disk disk = HostDisk.of(directory);
+            new DurableFiles(disk).createDirectories(directory);
+            lock = DirectoryLock.take(directory.toRealPath());
+            ArbiterAuthority authority = ArbiterDirectory.authority(directory, disk, Clock.systemUTC(), random);
+            ArbiterTokens tokens = new ArbiterTokens(authority, directory, disk, Clock.systemUTC(), random);
+            var tls = new ArbiterProvider.Tls(authority.serverContext(), requiresTls, true);
+            votes = provider.start(forVotes, Optional.of(tls), ArbiterProvider.Limits.DEFAULT);
+            setup = JoinServer.start(tokens, forSetup, task -> OwnThread.newThread("arbiter-setup", task));
+            started = new RunningArbiter(lock, authority, tokens, votes, setup);
+            return started;
+        } catch (IOException failed) {
+            throw new ClusterException(Code.DATA_DIR_UNUSABLE,
+                    "the data directory " + directory + " cannot be used (" + failed + "); check its files and permissions", failed);
+        } finally {
+            if (started == null) MemberServices.closeAll(setup, votes, lock);
+        }
+    }
+
+    @Override
+    public int port() { return port; }
+
+    @Override
+    public int setupPort() { return setup.address().getPort(); }
+
+    @Override
+    public ArbiterStatus status() {
+        ArbiterStatus status = votes.status();
+        Map<String, Long> refusals = new TreeMap<>(status.refusals());
+        setup.refusals().forEach((reason, count) -> refusals.put("SETUP_" + reason, count));
+        return new ArbiterStatus(status.address(), status.connections(), status.clusters(), refusals);
+    }
+
+    @Override
+    public CompletableFuture<String> createToken(String cluster, Duration validity) {
+        return CompletableFuture.supplyAsync(() -> token(cluster, validity), task -> OwnThread.newThread("arbiter-token", task).start());
+    }
+
+    private synchronized String token(String cluster, Duration validity) {
+        if (isClosed) throw new ClusterException(Code.CLOSED, "the arbiter was closed");
+        return tokens.create(cluster, validity);
+    }
+
+    @Override
+    public X509Certificate sign(String cluster, byte[] request) {
+        PublicKey key = CertificateRequest.deviceKey(request).orElseThrow(() -> new ClusterException(Code.REFUSED,
+                "the certificate request is invalid; use PKCS#10 in DER, with P-256 or RSA of at least 2048 bits"));
+        return authority.issue(key, cluster);
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        MemberServices.closeAll(setup, votes, lock);
+    }
+}

@@ -1,0 +1,51 @@
+package org.quorate.core.reconfig;
+
+import org.quorate.ClusterConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.quorate.core.config.LocalHost;
+import java.util.Optional;
+import java.util.Set;
+import java.net.Socket;
+import org.quorate.Arbiter;
+import org.quorate.core.reconfig.Objection.Kind;
+
+/** What is checked before a quorum device is added or removed. */
+final class DeviceChecks {
+    private static final int CONNECT_MILLIS = 3000;
+
+    private DeviceChecks() {}
+
+    static boolean hasDevice(ClusterConfig config) {
+        return config.quorumOptions().containsKey("device.model");
+    }
+
+    /** Objects to each offline node: if it is only cut off, it still counts votes by the old rule. */
+    static List<Objection> offline(ClusterConfig config, Set<Integer> online) {
+        return config.nodes().stream()
+                .filter(node -> !online.contains(node.id().value()))
+                .map(node -> new Objection(0, Kind.NODE_OFFLINE,
+                        "node " + node.displayName() + " is offline; start it, or confirm with force that it is off"))
+                .toList();
+    }
+
+    /** Objects if this node cannot connect to the device of {@code config}. Blocks for up to 3 s for each address. */
+    static Optional<Objection> unreachable(ClusterConfig config, int self, LocalHost host) {
+        String name = config.quorumOptions().getOrDefault("device.net.host", "");
+        String written = config.quorumOptions().get("device.net.port");
+        int port = written == null ? Arbiter.DEFAULT_PORT : Integer.parseInt(written);
+        String why = "unknown host";
+        for (InetAddress address : host.resolve(name)) {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
+                return Optional.empty();
+            } catch (IOException failed) {
+                why = String.valueOf(failed.getMessage());
+            }
+        }
+        return Optional.of(new Objection(self, Kind.DEVICE_UNREACHABLE, "node " + self + " cannot connect to the quorum device at "
+                + name + ", port " + port + " (" + why + "); check that it is running, and the firewalls"));
+    }
+}
