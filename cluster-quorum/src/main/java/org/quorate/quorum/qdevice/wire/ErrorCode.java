@@ -1,0 +1,27 @@
+package org.quorate.quorum.qdevice.wire;
+
+/** Why the arbiter refuses a request. Codes start at 0. */
+public enum ErrorCode {
+    NONE,
+    UNSUPPORTED_NEEDED_MESSAGE,
+    UNSUPPORTED_NEEDED_OPTION,
+    TLS_REQUIRED,
+    UNSUPPORTED_MESSAGE,
+    MESSAGE_TOO_LONG,
+    PREINIT_REQUIRED,
+    OPTION_MISSING,
+    UNEXPECTED_MESSAGE,
+    DECODING_FAILED,
+    INTERNAL_ERROR,
+    INIT_REQUIRED,
+    UNSUPPORTED_ALGORITHM,
+    INVALID_HEARTBEAT,
+    UNSUPPORTED_BY_ALGORITHM,
+    TIE_BREAKER_DIFFERS,
+    ALGORITHM_DIFFERS,
+    DUPLICATE_NODE_ID,
+    INVALID_CONFIG_LIST,
+    INVALID_MEMBERSHIP_LIST,
+    /** Any other code. */
+    UNKNOWN
+}
