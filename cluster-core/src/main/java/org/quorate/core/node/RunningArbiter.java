@@ -1,6 +1,8 @@
 package org.quorate.core.node;
 
 import org.quorate.Arbiter;
+import org.quorate.ArbiterStatus;
+import org.quorate.spi.ArbiterProvider;
 import org.quorate.core.pki.ArbiterAuthority;
 import org.quorate.core.files.ArbiterDirectory;
 import org.quorate.core.join.ArbiterTokens;

@@ -11,6 +11,7 @@ import org.quorate.NodeId;
 import org.quorate.quorum.vote.Ballot.Ground;
 import org.quorate.quorum.vote.wire.NodeInfo;
 import org.quorate.spi.QuorumState;
+import org.quorate.spi.QuorumState.DeviceFlag;
 import org.quorate.spi.QuorumState.Flag;
 import org.quorate.spi.QuorumState.NodeState;
 import org.quorate.spi.QuorumState.NodeVotes;
@@ -50,9 +51,18 @@ final class Verdict {
         Map<NodeId, NodeVotes> byId = new TreeMap<>();
         for (NodeConfig node : listed) byId.put(node.id(), new NodeVotes(node.id(), node.votes(), 0, NodeState.DEAD));
         for (Voter voter : ballot.all())
-            byId.put(voter.id, new NodeVotes(voter.id, voter.votes, voter.expected, voter.state));
-        return List.copyOf(byId.values());
-    }
+            byId.put(voter.id, new NodeVotes(voter.id, voter.votes, voter.expected, voter.state, deviceFlags(voter)));
+return List.copyOf(byId.values());
+}
+
+private static Set<DeviceFlag> deviceFlags(Voter voter) {
+Set<DeviceFlag> flags = EnumSet.noneOf(DeviceFlag.class);
+if (voter.has(NodeInfo.DEVICE_REGISTERED)) flags.add(DeviceFlag.REGISTERED);
+if (voter.has(NodeInfo.DEVICE_ALIVE)) flags.add(DeviceFlag.ALIVE);
+if (voter.has(NodeInfo.DEVICE_CASTS)) flags.add(DeviceFlag.VOTING);
+if (voter.has(NodeInfo.DEVICE_MASTER_WINS)) flags.add(DeviceFlag.MASTER_WINS);
+return flags;
+}
 
     private static String reason(Ballot ballot, int total, List<NodeConfig> listed) {
         String count = total + " of " + votesWord(ballot.own().expected);

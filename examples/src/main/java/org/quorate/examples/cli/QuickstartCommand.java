@@ -4,6 +4,7 @@ import org.quorate.examples.quickstart.ArbiterQuickstart;
 import java.util.concurrent.Callable;
 import org.quorate.examples.quickstart.Quickstart;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code quorate quickstart}. */
 @Command(name = "quickstart", description = "Demonstrates a cluster of three nodes in this process.")

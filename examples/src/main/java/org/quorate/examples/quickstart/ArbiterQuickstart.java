@@ -104,7 +104,7 @@ say("Node " + node.id() + (continues ? " continues. " : " must wait. ") + node.s
 }
 
 private static void awaitTogether(ObservedNode... nodes) {
-for (ObservedNode node : nodes) node.await("all three votes", TIMEOUT, () -> node.hasQuorum(quorum -> quorum.totalVotes() == 3));
+for (ObservedNode node : nodes) node.await("all three votes", TIMEOUT, () -> node.hasQuorum(quorum -> quorum.state().totalVotes() == 3));
 }
 
 private void say(String text) {

@@ -1,5 +1,6 @@
 package org.quorate.examples.status;
 
+import org.quorate.ArbiterStatus;
 import org.quorate.examples.json.JsonObject;
 
 /** Reports on an arbiter. */

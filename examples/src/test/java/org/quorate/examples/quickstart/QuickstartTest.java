@@ -1,5 +1,6 @@
 package org.quorate.examples.quickstart;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
@@ -43,4 +44,12 @@ class QuickstartTest {
                     .toList();
         }
     }
+
+@Test
+@Tag("long")
+void withAnArbiterOneOfTwoNodesContinues() {
+StringWriter text = new StringWriter();
+ArbiterQuickstart.run(new PrintWriter(text));
+assertThat(text.toString()).containsSubsequence("Node 2 continues", "Node 1 continues", "Node 2 must wait");
+}
 }
