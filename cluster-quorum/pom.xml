@@ -22,6 +22,11 @@
       <version>${slf4j.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+      <version>${netty.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.quorate</groupId>
       <artifactId>cluster-api</artifactId>
       <type>test-jar</type>

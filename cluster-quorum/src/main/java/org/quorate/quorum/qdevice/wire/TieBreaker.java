@@ -1,5 +1,8 @@
 package org.quorate.quorum.qdevice.wire;
 
+import java.util.Collection;
+import java.util.Collections;
+
 /**
  * Names the node whose partition wins a tie.
  *
@@ -23,6 +26,15 @@ public record TieBreaker(Mode mode, int nodeId) {
 
     public static TieBreaker node(int nodeId) {
         return new TieBreaker(Mode.NODE_ID, nodeId);
+    }
+
+    /** Returns the id of the preferred node; {@code ids} must not be empty. */
+    public int among(Collection<Integer> ids) {
+        return switch (mode) {
+            case LOWEST -> Collections.min(ids, Integer::compareUnsigned);
+            case HIGHEST -> Collections.max(ids, Integer::compareUnsigned);
+            case NODE_ID -> nodeId;
+        };
     }
 
     /** Returns the value of {@code quorum.device.net.tie_breaker}. */

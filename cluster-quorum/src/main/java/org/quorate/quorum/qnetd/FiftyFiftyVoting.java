@@ -1,0 +1,105 @@
+package org.quorate.quorum.qnetd;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.quorate.RingId;
+import org.quorate.engine.Effects;
+import org.quorate.quorum.qdevice.wire.ErrorCode;
+import org.quorate.quorum.qdevice.wire.TieBreaker;
+import org.quorate.quorum.qdevice.wire.Vote;
+
+/** Hands over the vote of {@code ffsplit}: the winners get it only after all other nodes have confirmed its loss. */
+final class FiftyFiftyVoting implements Voting {
+    private final List<Session> nodes;
+    private final TieBreaker tieBreaker;
+
+    /** The members of the partition that was chosen last. */
+    private Set<Integer> active = Set.of();
+    /** The nodes that get their ACK when {@link #unconfirmed} is empty. */
+    private final List<Session> winners = new ArrayList<>();
+    /** The sequence number of each NACK of the current round, by node id. */
+    private final Map<Integer, Integer> unconfirmed = new TreeMap<>();
+    /** The ring for which each node got an ACK, until it confirms a NACK. */
+    private final Map<Integer, RingId> granted = new TreeMap<>();
+
+    /** Observes the cluster's list of {@code nodes}. */
+    FiftyFiftyVoting(List<Session> nodes, TieBreaker tieBreaker) {
+        this.nodes = nodes;
+        this.tieBreaker = tieBreaker;
+    }
+
+    @Override
+    public ErrorCode check(Request request, Report report) {
+        if (request.isConfig() && !report.configured().contains(report.id())) return ErrorCode.INVALID_CONFIG_LIST;
+        if (request == Request.MEMBERSHIP && !report.members().contains(report.id()))
+            return ErrorCode.INVALID_MEMBERSHIP_LIST;
+        return request == Request.ASK ? ErrorCode.UNSUPPORTED_BY_ALGORITHM : ErrorCode.NONE;
+    }
+
+    @Override
+    public Vote answer(long nowNanos, Request request, Session node, Report before, Effects<ArbiterEffect> out) {
+        if (request == Request.QUORUM) return Vote.NO_CHANGE;
+        if (request == Request.INITIAL_CONFIG
+                || node.report.configured().isEmpty()
+                || node.report.members().isEmpty()) return Vote.ASK_LATER;
+        return startRound(List.of(), out) ? Vote.NO_CHANGE : Vote.WAIT_FOR_REPLY;
+    }
+
+    @Override
+    public void confirmed(Session node, int sequence, Effects<ArbiterEffect> out) {
+        if (!unconfirmed.remove(node.id(), sequence)) return;
+        granted.remove(node.id());
+        grantIfConfirmed(out);
+    }
+
+    @Override
+    public void left(Session node, Effects<ArbiterEffect> out) {
+        granted.remove(node.id());
+        startRound(List.of(node.report), out);
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Differs: a client that is cut off keeps casting its vote for up to two heartbeats, but corosync-qnetd gives the
+     * vote to the other half after 1.5. This arbiter waits 2.25 heartbeats for a half that has the vote.
+     */
+    @Override
+    public long silenceNanos(Session node) {
+        boolean dependsOnVote = node.report.isHalf() && node.report.ring().equals(granted.get(node.id()));
+        return dependsOnVote ? node.heartbeat.toNanos() * 9 / 4 : Voting.super.silenceNanos(node);
+    }
+
+    /**
+     * Abandons the current round, and starts another if the cluster is stable.
+     *
+     * @param leaving still add to the score of their partition in this round, as in corosync-qnetd
+     */
+    private boolean startRound(List<Report> leaving, Effects<ArbiterEffect> out) {
+        winners.clear();
+        unconfirmed.clear();
+        List<Report> reports = nodes.stream().map(node -> node.report).toList();
+        if (!FiftyFifty.isStable(reports)) return false;
+        List<Report> counted = Stream.concat(reports.stream(), leaving.stream()).toList();
+        active = FiftyFifty.choose(reports, counted, tieBreaker, active);
+        for (Session node : nodes) {
+            if (active.contains(node.id())) winners.add(node);
+            else unconfirmed.put(node.id(), node.sendVoteInfo(Vote.NACK, out));
+        }
+        grantIfConfirmed(out);
+        return true;
+    }
+
+    private void grantIfConfirmed(Effects<ArbiterEffect> out) {
+        if (!unconfirmed.isEmpty()) return;
+        for (Session node : winners) {
+            granted.put(node.id(), node.report.ring());
+            node.sendVoteInfo(Vote.ACK, out);
+        }
+        winners.clear();
+    }
+}

@@ -1,0 +1,75 @@
+package org.quorate.quorum.qnetd;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.quorate.RingId;
+import org.quorate.engine.Effects;
+import org.quorate.quorum.qdevice.wire.Algorithm;
+import org.quorate.quorum.qdevice.wire.ErrorCode;
+import org.quorate.quorum.qdevice.wire.TieBreaker;
+import org.quorate.quorum.qdevice.wire.Vote;
+
+/** Remembers the answers of {@code lms} or {@code 2nodelms}, so that a newcomer cannot outvote a running partition. */
+final class LastManVoting implements Voting {
+    private final List<Session> nodes;
+    private final TieBreaker tieBreaker;
+    private final boolean forTwo;
+    /** The last answer by node id. A node without one is a newcomer. */
+    private final Map<Integer, Vote> answers = new TreeMap<>();
+
+    /** Observes the cluster's list of {@code nodes}. */
+    LastManVoting(List<Session> nodes, TieBreaker tieBreaker, Algorithm algorithm) {
+        this.nodes = nodes;
+        this.tieBreaker = tieBreaker;
+        this.forTwo = algorithm == Algorithm.TWO_NODE_LMS;
+    }
+
+    @Override
+    public ErrorCode check(Request request, Report report) {
+        return forTwo && request.isConfig() && report.configured().size() != 2
+                ? ErrorCode.UNSUPPORTED_ALGORITHM
+                : ErrorCode.NONE;
+    }
+
+    @Override
+    public Vote answer(long nowNanos, Request request, Session node, Report before, Effects<ArbiterEffect> out) {
+        if (request.isConfig() || request == Request.HEURISTICS) return Vote.NO_CHANGE;
+        List<Report> reports =
+                nodes.stream().map(each -> each == node ? before : each.report).toList();
+        if (forTwo) return answerForTwo(request, node, reports);
+
+        RingId ring = node.report.ring();
+        if (LastManStanding.isUnsettled(before, ring, reports)) {
+            node.retryNanos = nowNanos + node.heartbeat.toNanos() / 4;
+            return remember(node, Vote.WAIT_FOR_REPLY);
+        }
+        node.retryNanos = Long.MAX_VALUE;
+        if (LastManStanding.rings(reports).size() > 1 && isLateNewcomer(node)) return Vote.NACK;
+        return remember(node, LastManStanding.vote(node.id(), ring, reports, tieBreaker));
+    }
+
+    private Vote answerForTwo(Request request, Session node, List<Report> reports) {
+        if (request == Request.QUORUM) return Vote.NO_CHANGE;
+        if (request == Request.ASK) return answers.getOrDefault(node.id(), Vote.ASK_LATER);
+        if (isLateNewcomer(node)) return Vote.NACK;
+        return remember(node, LastManStanding.voteForTwo(node.report, reports, tieBreaker));
+    }
+
+    @Override
+    public void left(Session node, Effects<ArbiterEffect> out) {
+        answers.remove(node.id());
+    }
+
+    private boolean isLateNewcomer(Session node) {
+        return !answers.containsKey(node.id())
+                && nodes.stream()
+                        .anyMatch(other -> answers.get(other.id()) == Vote.ACK
+                                && !other.report.ring().equals(node.report.ring()));
+    }
+
+    private Vote remember(Session node, Vote vote) {
+        answers.put(node.id(), vote);
+        return vote;
+    }
+}

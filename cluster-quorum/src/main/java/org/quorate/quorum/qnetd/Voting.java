@@ -1,0 +1,41 @@
+package org.quorate.quorum.qnetd;
+
+import org.quorate.engine.Effects;
+import org.quorate.quorum.qdevice.wire.ErrorCode;
+import org.quorate.quorum.qdevice.wire.Vote;
+
+/** Applies one algorithm to the connected nodes of one cluster. */
+interface Voting {
+    /** The requests that are answered with a vote. */
+    enum Request {
+        INITIAL_CONFIG,
+        CHANGED_CONFIG,
+        MEMBERSHIP,
+        QUORUM,
+        HEURISTICS,
+        ASK;
+
+        boolean isConfig() {
+            return this == INITIAL_CONFIG || this == CHANGED_CONFIG;
+        }
+    }
+
+    /** Returns why a request that would result in {@code report} is refused, or {@link ErrorCode#NONE}. */
+    default ErrorCode check(Request request, Report report) {
+        return ErrorCode.NONE;
+    }
+
+    /** Returns the vote for the reply. The request has already replaced the node's report {@code before}. */
+    Vote answer(long nowNanos, Request request, Session node, Report before, Effects<ArbiterEffect> out);
+
+    /** Called when a node has confirmed a vote info. */
+    default void confirmed(Session node, int sequence, Effects<ArbiterEffect> out) {}
+
+    /** Called after a node has been removed from the cluster. */
+    default void left(Session node, Effects<ArbiterEffect> out) {}
+
+    /** Returns how long a node may be silent before it is disconnected. */
+    default long silenceNanos(Session node) {
+        return node.heartbeat.toNanos() * 3 / 2;
+    }
+}

@@ -1,0 +1,119 @@
+package org.quorate.quorum.qnetd.netty;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ArbiterStatus;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.quorum.qdevice.wire.Message;
+import org.quorate.quorum.qdevice.wire.TlsSupport;
+import org.quorate.quorum.qnetd.ArbiterEngine;
+import org.quorate.spi.ArbiterProvider.Limits;
+import org.quorate.spi.ArbiterProvider.Server;
+import org.quorate.spi.ArbiterProvider.Tls;
+
+/** Owns the arbiter's port and threads. */
+final class ListeningServer implements Server {
+    private static final long CLOSE_SECONDS = 5;
+    /** What one client may send before the others get their turn. */
+    private static final int READ_BYTES = 2048;
+    /** Unread replies, in the kernel and again in this process, at which a client is dropped. */
+    private static final int BACKLOG_BYTES = 2 * Message.MAX_BYTES;
+
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("quorate-arbiter", true), NioIoHandler.newFactory());
+    private final @Nullable ServerTls tls;
+    private final ArbiterLoop arbiter;
+    private final InetSocketAddress address;
+
+    ListeningServer(InetSocketAddress wanted, Optional<Tls> settings, Limits limits) {
+        tls = settings.map(given -> new ServerTls(given, limits.handshakes())).orElse(null);
+        TlsSupport support = settings.map(given -> given.isRequired() ? TlsSupport.REQUIRED : TlsSupport.SUPPORTED)
+                .orElse(TlsSupport.UNSUPPORTED);
+        boolean requiresCertificate =
+                settings.map(Tls::requiresClientCertificate).orElse(true);
+        arbiter = new ArbiterLoop(group.next(), new ArbiterEngine(support, requiresCertificate, limits), tls);
+        ChannelFuture bound = new ServerBootstrap()
+                .group(group)
+                .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
+                .childOption(ChannelOption.SO_SNDBUF, BACKLOG_BYTES)
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(BACKLOG_BYTES, BACKLOG_BYTES))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        channel.pipeline().addLast(new ClientHandler(arbiter, arbiter.accept(channel)));
+                    }
+                })
+                .bind(wanted)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            close();
+            throw cannotListen(wanted, bound.cause());
+        }
+        address = new InetSocketAddress(
+                wanted.getAddress(), ((InetSocketAddress) bound.channel().localAddress()).getPort());
+    }
+
+    @Override
+    public ArbiterStatus status() {
+        try {
+            return group.submit(() -> arbiter.status(address))
+                    .syncUninterruptibly()
+                    .getNow();
+        } catch (RejectedExecutionException closed) {
+            throw new ClusterException(Code.CLOSED, "the arbiter is closed", closed);
+        }
+    }
+
+    @Override
+    public void close() {
+        arbiter.stop();
+        group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
+                .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+        if (tls != null) tls.close();
+    }
+
+    private static ClusterException cannotListen(InetSocketAddress address, Throwable cause) {
+        String failure =
+                "the arbiter cannot listen on " + NetUtil.toSocketAddressString(address) + " (" + cause + "); ";
+        return isLocal(address.getAddress())
+                ? new ClusterException(
+                        Code.PORT_BUSY, failure + "stop the program that uses the port, or choose another", cause)
+                : new ClusterException(Code.ADDRESS_NOT_LOCAL, failure + "choose an address of this host", cause);
+    }
+
+    private static boolean isLocal(@Nullable InetAddress host) {
+        try {
+            return host != null
+                    && (host.isAnyLocalAddress()
+                            || host.isLoopbackAddress()
+                            || NetworkInterface.getByInetAddress(host) != null);
+        } catch (SocketException unknown) {
+            return false;
+        }
+    }
+}

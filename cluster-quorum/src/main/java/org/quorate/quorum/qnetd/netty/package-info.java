@@ -1,0 +1,5 @@
+/** The arbiter's sockets, TLS, clock and log. */
+@NullMarked
+package org.quorate.quorum.qnetd.netty;
+
+import org.jspecify.annotations.NullMarked;
