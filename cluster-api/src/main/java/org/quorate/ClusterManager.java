@@ -294,6 +294,9 @@ public interface ClusterManager extends AutoCloseable {
          */
         Builder watchdog(Path device, Duration timeout);
 
+        /** Sets a check for the quorum device, in addition to the programs of {@code quorum.device.heuristics}. It makes {@code on} the default of their {@code mode}. Set it on all nodes: a node that passes is preferred to one without heuristics. */
+        Builder heuristics(Heuristics check);
+
         /** Sets the transport instead of the one that the configuration names. */
         Builder transport(LinkTransport transport);
 

@@ -33,7 +33,7 @@ public interface Quorum {
     /** Explains the decision: which nodes are missing since when, and how to restore quorum. */
     QuorumExplanation explanation();
 
-    /** Returns the state of this node's quorum device; empty if none is configured. */
+    /** Returns the state of this node's quorum device; empty if none is configured, or its options are invalid. */
     default Optional<QuorumDeviceStatus> device() {
         return state().device();
     }

@@ -21,6 +21,11 @@ public interface QuorumProvider {
      */
     QuorumEngine open(QuorumSettings settings);
 
+    /** Creates the engine with access to the node, which calls this method. Only a provider that consults something outside the ring overrides it. */
+    default QuorumEngine open(QuorumSettings settings, QuorumHost host) {
+        return open(settings);
+    }
+
     /** Returns warnings about dangerous but valid settings, one message each, for the log and the status. */
     default List<String> warnings(QuorumSettings settings) {
         return List.of();

@@ -25,7 +25,7 @@ import org.quorate.NodeId;
  * @param message why the node is quorate or not, with the missing nodes
  * @param basis how the provider decides
  * @param deviceVotes votes of the quorum device within the expected votes; 0 if none is configured
- * @param device the state of this node's quorum device; empty if none is configured
+ * @param device the state of this node's quorum device; empty if it runs none
  */
 public record QuorumState(
         boolean isQuorate,

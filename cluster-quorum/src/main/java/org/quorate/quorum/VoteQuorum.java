@@ -1,5 +1,11 @@
 package org.quorate.quorum;
 
+import org.quorate.quorum.qdevice.wire.Algorithm;
+import java.util.ArrayList;
+import org.quorate.ClusterException;
+import org.quorate.quorum.qdevice.DeviceOptions;
+import org.quorate.spi.QuorumHost;
+import org.quorate.quorum.qdevice.io.QuorumWithDevice;
 import java.util.List;
 import org.quorate.quorum.vote.VoteEngine;
 import org.quorate.quorum.vote.VoteOptions;
@@ -14,8 +20,7 @@ import org.quorate.spi.QuorumSettings;
  *
  * <p>Supports the options of votequorum(5): {@code expected_votes}, {@code votes}, {@code two_node},
  * {@code wait_for_all}, {@code last_man_standing}, {@code last_man_standing_window}, {@code auto_tie_breaker},
- * {@code auto_tie_breaker_node}, {@code allow_downscale}, {@code expected_votes_tracking}, and the votes and timeouts
- * of {@code device}. All members need the same options: they are not negotiated on the wire. Stateless and thread-safe.
+ * {@code auto_tie_breaker_node}, {@code allow_downscale}, {@code expected_votes_tracking}, and the section {@code device}. All members need the same options: they are not negotiated on the wire. Stateless and thread-safe.
  * Each engine is confined to the event loop of its node.
  */
 public final class VoteQuorum implements QuorumProvider {
@@ -39,8 +44,21 @@ public final class VoteQuorum implements QuorumProvider {
         return new VoteEngine(settings);
     }
 
+    /** Also runs the quorum device, whenever the settings have one. */
+    @Override
+    public QuorumEngine open(QuorumSettings settings, QuorumHost host) {
+        return new QuorumWithDevice(open(settings), settings, host);
+    }
+
     @Override
     public List<String> warnings(QuorumSettings settings) {
-        return VoteWarnings.of(VoteOptions.of(settings), settings);
+        List<String> warnings = new ArrayList<>(VoteWarnings.of(VoteOptions.of(settings), settings));
+        try {
+            if (DeviceOptions.of(settings, false).filter(device -> device.algorithm() == Algorithm.TEST).isPresent())
+                warnings.add("the algorithm test of the quorum device votes for every partition; use ffsplit");
+        } catch (ClusterException invalid) {
+            warnings.add("the quorum device is not used: " + invalid.getMessage());
+        }
+        return List.copyOf(warnings);
     }
 }

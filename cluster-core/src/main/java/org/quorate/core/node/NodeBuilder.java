@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.Heuristics;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,6 +62,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable Executor callbackExecutor;
     private @Nullable LinkTransport transport;
     private @Nullable QuorumProvider quorumProvider;
+    private @Nullable Heuristics heuristics;
     private LeaseSettings leases = LeaseSettings.DEFAULT;
 
     private NodeBuilder(LocalHost host, Clock clock) {
@@ -167,6 +169,12 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder heuristics(Heuristics check) {
+ this.heuristics = check;
+ return this;
+ }
+
+ @Override
     public NodeBuilder transport(LinkTransport instance) {
         this.transport = instance;
         return this;
@@ -218,6 +226,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (callbackExecutor != null) settings.callbackExecutor(callbackExecutor);
         if (transport != null) settings.transport(transport);
         if (quorumProvider != null) settings.quorumProvider(quorumProvider);
+ if (heuristics != null) settings.heuristics(heuristics);
         EmbeddedClusterManager node = settings.build(complete -> EmbeddedClusterManager.of(complete, clock));
         node.administer(new FixedAdministration(node));
         LeaseService.attach(node, settings.self(), settings.dataDir(), clock, leases);
@@ -280,7 +289,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 Map.copyOf(attributes),
                 Optional.ofNullable(callbackExecutor),
                 Optional.ofNullable(transport),
-                Optional.ofNullable(quorumProvider),
+                Optional.ofNullable(quorumProvider), Optional.ofNullable(heuristics),
                 leases,
                 host,
                 clock);

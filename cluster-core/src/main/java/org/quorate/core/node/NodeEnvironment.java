@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.Heuristics;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,6 +37,7 @@ import org.quorate.spi.QuorumProvider;
  * @param callbackExecutor for callbacks
  * @param transport instead of the configured one
  * @param quorumProvider instead of the configured one
+ * @param heuristics for the quorum device
  * @param leases lease time and watchdog
  * @param host this host
  * @param clock of this host
@@ -50,7 +52,7 @@ record NodeEnvironment(
         Map<String, String> attributes,
         Optional<Executor> callbackExecutor,
         Optional<LinkTransport> transport,
-        Optional<QuorumProvider> quorumProvider,
+        Optional<QuorumProvider> quorumProvider, Optional<Heuristics> heuristics,
         LeaseSettings leases,
         LocalHost host,
         Clock clock) {
@@ -81,6 +83,7 @@ record NodeEnvironment(
         callbackExecutor.ifPresent(settings::callbackExecutor);
         transport.ifPresent(settings::transport);
         quorumProvider.ifPresent(settings::quorumProvider);
+ heuristics.ifPresent(settings::heuristics);
         return settings;
     }
 

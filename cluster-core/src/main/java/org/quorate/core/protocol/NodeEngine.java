@@ -165,9 +165,16 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         if (backpressure.deadlineNanos() <= now) backpressure.giveUp(this::stepRing, out);
         ring.tick(now, ringEffects::add);
         performRingEffects(out);
-        if (!stopped && quorum.deadlineNanos() <= now) quorum.tick(now, serviceEffects(out));
+        if (!stopped && quorum.deadlineNanos() <= now) tickQuorum(out);
         if (!stopped && reloads.deadlineNanos() <= now) reloads.tick(now, serviceEffects(out));
         settle(out);
+    }
+
+    /** A quorum device prolongs the provider's turn. Its vote belongs to that turn, so all members get it before they decide. */
+    private void tickQuorum(Effects<NodeEffect> out) {
+        inTurn = sync.turn().equals(OptionalInt.of(quorum.id()));
+        quorum.tick(nowNanos, serviceEffects(out));
+        inTurn = false;
     }
 
     @Override

@@ -79,6 +79,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
     private final StatusTracker statusTracker;
     private final LoopQueue loopQueue = new LoopQueue();
     private final OwnProbes probes;
+ final NodeQuorumHost quorumHost;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Stopped> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -115,6 +116,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
                 this::firstView,
                 this::finish,
                 () -> administration.outdated());
+this.quorumHost = new NodeQuorumHost(settings, loopQueue, events.groups().store());
         this.probes = new OwnProbes(settings.self(), this::session, loopQueue, events.callbacks());
     }
 
@@ -345,7 +347,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
             long sequence = RingIdFile.read(store, selfId());
             long least = nodeStore == null ? 0 : nodeStore.open();
             if (Long.compareUnsigned(sequence, least) < 0) sequence = least;
-            QuorumEngine quorum = NodeAssembly.quorum(settings, store, statusTracker::warn);
+            QuorumEngine quorum = NodeAssembly.quorum(settings, store, quorumHost, statusTracker::warn);
             NodeAssembly.EngineHandle engine = engines.make(settings.config(), selfId(), quorum);
             TransportSettings links = new TransportPlan(settings.config(), selfId(), new SystemHost()::resolve)
                     .settingsAtStart(key, warning -> LOG.warn("node {}: {}", selfId(), warning));
@@ -581,6 +583,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
         Running parts = last.parts;
         try {
             if (parts != null) closeEach(parts.session::close, parts.driver::endRecording);
+closeEach(quorumHost::close);
             closeServices(); // again, if the node has not failed
             if (parts != null) closeEach(() -> closeOwn(parts.store));
         } finally {

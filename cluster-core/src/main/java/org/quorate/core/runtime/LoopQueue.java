@@ -35,6 +35,11 @@ final class LoopQueue implements EventLoop {
         add(driver -> driver.run(task));
     }
 
+    /** Runs a task that may bring the engine's deadline forward. */
+    void executeAndTick(Runnable task) {
+        add(driver -> { driver.run(task); driver.run(driver::wake); });
+    }
+
     /** Passes an input to the engine. */
     void submit(NodeInput input) {
         add(driver -> driver.submit(input));

@@ -1,5 +1,6 @@
 package org.quorate.core.runtime;
 
+import org.quorate.spi.QuorumHost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -104,7 +105,7 @@ final class NodeAssembly {
     /**
      * Creates the quorum engine from its stored state. Passes the source of the provider's warnings to {@code warned}.
      */
-    static QuorumEngine quorum(NodeSettings settings, StateStore store, Consumer<QuorumWarnings> warned)
+    static QuorumEngine quorum(NodeSettings settings, StateStore store, QuorumHost host, Consumer<QuorumWarnings> warned)
             throws IOException {
         ClusterConfig config = settings.config();
         QuorumProvider provider = settings.quorumProvider().orElseGet(() -> Providers.quorum(config.quorumProvider()));
@@ -112,7 +113,7 @@ final class NodeAssembly {
         for (String name : store.names(QUORUM_FOLDER))
             store.read(QUORUM_FOLDER + "/" + name).ifPresent(value -> memory.put(name, value));
         QuorumSettings quorum = new QuorumSettings(settings.self(), config.nodes(), config.quorumOptions(), memory);
-        QuorumEngine engine = provider.open(quorum);
+        QuorumEngine engine = provider.open(quorum, host);
         warned.accept(new QuorumWarnings(provider, settings.self(), memory));
         engine.service().ifPresent(service -> checkService(provider.name(), service));
         return engine;

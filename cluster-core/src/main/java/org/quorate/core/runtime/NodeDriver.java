@@ -130,7 +130,8 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
         perform();
     }
 
-    private void wake() {
+    /** Lets the engine do the work that is due. */
+    void wake() {
         alarmAtNanos = Long.MAX_VALUE;
         if (session == null) return;
         engine.tick(session.loop().nowNanos(), effects::add);

@@ -1,5 +1,6 @@
 package org.quorate.core.runtime;
 
+import org.quorate.Heuristics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ public final class NodeSettings {
     private @Nullable StateStore stateStore;
     private @Nullable LinkTransport transport;
     private @Nullable QuorumProvider quorumProvider;
+    private @Nullable Heuristics heuristics;
     private @Nullable Executor callbackExecutor;
     private @Nullable ConfigurationSource source;
     private final List<ClusterListener> listeners = new ArrayList<>();
@@ -73,6 +75,9 @@ public final class NodeSettings {
         this.quorumProvider = instance;
         return this;
     }
+
+    /** Sets the application's check for the quorum device. */
+    public NodeSettings heuristics(Heuristics check) { this.heuristics = check; return this; }
 
     /** Sets the executor for callbacks; see {@link org.quorate.ClusterManager.Builder#callbackExecutor}. */
     public NodeSettings callbackExecutor(Executor executor) {
@@ -149,6 +154,9 @@ public final class NodeSettings {
     public Optional<QuorumProvider> quorumProvider() {
         return Optional.ofNullable(quorumProvider);
     }
+
+    /** Returns the check for the quorum device. */
+    public Optional<Heuristics> heuristics() { return Optional.ofNullable(heuristics); }
 
     /** Returns the executor. */
     public Optional<Executor> callbackExecutor() {

@@ -1,5 +1,6 @@
 package org.quorate.core.runtime;
 
+import org.quorate.QuorumDeviceStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +41,7 @@ final class QuorumAdvice {
                 missing,
                 quorum.isQuorate() ? 0 : lacking,
                 quorum.isQuorate() ? spare : 0,
-                quorum.isQuorate() ? Optional.empty() : Optional.of(advice(quorum, lacking, candidates)),
+                quorum.isQuorate() ? Optional.empty() : Optional.of(advice(quorum, lacking, candidates) + deviceProblem(quorum).map(problem -> "; " + problem).orElse("")),
                 warnings(quorum, listedVotes, warnings));
     }
 
@@ -52,6 +53,7 @@ final class QuorumAdvice {
         if (device > 0 && !quorum.flags().contains(QuorumState.Flag.QDEVICE))
             warnings.add("the quorum device has " + (device == 1 ? "1 vote" : device + " votes")
                     + ", but this node is not connected to it: its votes are expected but not counted");
+        if (quorum.isQuorate()) deviceProblem(quorum).ifPresent(warnings::add);
         if (expected < listed)
             warnings.add("only " + expected + " of " + listed
                     + " votes are expected, because of an option or a manual change: "
@@ -62,7 +64,14 @@ final class QuorumAdvice {
         return warnings;
     }
 
+    private static Optional<String> deviceProblem(QuorumState quorum) {
+        return quorum.device().filter(device -> !device.isConnected() || device.vote() != QuorumDeviceStatus.Vote.GRANTED).map(QuorumDeviceStatus::message);
+    }
+
     private static String advice(QuorumState quorum, int lacking, List<Member> candidates) {
+        int ofNodes = candidates.stream().mapToInt(Member::votes).sum();
+        if (ofNodes < lacking && lacking <= ofNodes + quorum.deviceVotes() && deviceProblem(quorum).isPresent())
+            return "the vote of the quorum device is needed" + (lacking > quorum.deviceVotes() ? ", and more nodes" : "");
         return switch (quorum.basis()) {
             case ALL_TOGETHER -> allTogether(lacking, candidates);
             case RULE -> candidates.isEmpty() ? CONSENT : CONSENT + "; absent: " + names(candidates, ", ");

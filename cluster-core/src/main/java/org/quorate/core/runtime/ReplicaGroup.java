@@ -57,6 +57,9 @@ public interface ReplicaGroup {
         /** The node has accepted the token. Between two calls in one ring, every other node has accepted it. */
         default void tokenAccepted(long atNanos) {}
 
+        /** The quorum device has voted for the ring with this sequence, or may vote for others. Also called before the first view. */
+        default void deviceVote(long ring, boolean granted) {}
+
         /**
          * The group has these members. Called for each new ring, when its members are synchronised, and for each change
          * of the group within a ring. The first view is the one in which this member has joined.

@@ -1,5 +1,6 @@
 package org.quorate.core.runtime;
 
+import java.util.OptionalLong;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,8 @@ public final class StoreGroup implements ReplicaGroup {
     private long change;
     private ClusterConfig config;
     private boolean isQuorate;
+    /** The ring that has the vote of the quorum device. */
+    private OptionalLong votedRing = OptionalLong.empty();
     /** Whether the order of the ring holds, so that all members see the same changes. */
     private boolean ordered;
     /** Whether the listener has received a view. */
@@ -127,6 +130,12 @@ public final class StoreGroup implements ReplicaGroup {
         isQuorate = quorum.isQuorate();
     }
 
+    /** The quorum device has voted for a ring of this node, or may vote for others. */
+    void deviceVote(long ringSequence, boolean granted) {
+        votedRing = granted ? OptionalLong.of(ringSequence) : OptionalLong.empty();
+        if (listener != null) listener.deviceVote(ringSequence, granted);
+    }
+
     /** The token of the operational ring was accepted. */
     public void tokenAccepted(long atNanos) {
         if (joined && listener != null) listener.tokenAccepted(atNanos);
@@ -158,6 +167,7 @@ public final class StoreGroup implements ReplicaGroup {
     private void report() {
         if (listener == null) return;
         if (members.contains(self)) {
+            if (!joined) listener.deviceVote(votedRing.orElse(ring), votedRing.isPresent());
             joined = true;
             listener.view(ring, change, members);
         } else if (joined) { // this node is leaving: the others go on without it

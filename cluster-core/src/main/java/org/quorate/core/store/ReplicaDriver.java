@@ -156,6 +156,11 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
     }
 
     @Override
+    public void deviceVote(long ring, boolean granted) {
+ accept(new ReplicaInput.DeviceVote(ring, granted));
+ }
+
+ @Override
     public void orderEnded() {
         unsent.clear(); // members of the next view would ignore them
         leases.note(new LeaseInput.OrderEnded());

@@ -75,11 +75,7 @@ class CorosyncConfTest {
                         "device.votes", "1")));
         assertThat(config.configVersion()).isEqualTo(3);
         assertThat(resource("corosync-with-qdevice.conf").warnings())
-                .singleElement()
-                .asString()
-                .endsWith(
-                        ":25: quorum.device.model net has no effect: this node does not connect to the quorum device, so"
-                                + " the device's votes never count here");
+.isEmpty();
     }
 
     @Test
@@ -447,8 +443,6 @@ class CorosyncConfTest {
                         "f:22: nodelist.node.rack is not known; it is kept as a label of the node",
                         "f:26: quorum.two_nodes is not known; it is passed to the quorum provider; did you mean"
                                 + " two_node?",
-                        "f:28: quorum.device.model net has no effect: this node does not connect to the quorum device, so"
-                                + " the device's votes never count here",
                         "f:40: section nozzle has no effect: this node creates no network interface",
                         "f:43: section amf is not known; it is ignored",
                         "f: quorum.provider is not set; Corosync then runs without quorum, but this node uses"

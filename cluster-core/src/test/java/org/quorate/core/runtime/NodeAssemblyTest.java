@@ -1,5 +1,7 @@
 package org.quorate.core.runtime;
 
+import java.time.Clock;
+import org.quorate.spi.QuorumHost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,6 +83,7 @@ class NodeAssemblyTest {
                 .node(NodeConfig.of(1, "n1", "127.0.0.1"))
                 .build();
         NodeSettings settings = NodeSettings.of(config, NodeId.of(1)).quorumProvider(new Provider(service));
-        return NodeAssembly.quorum(settings, new HeapStateStore(), warnings -> {});
+        QuorumHost host = EmbeddedClusterManager.of(settings, Clock.systemUTC()).quorumHost;
+return NodeAssembly.quorum(settings, new HeapStateStore(), host, warnings -> {});
     }
 }

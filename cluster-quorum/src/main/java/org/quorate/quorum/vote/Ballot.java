@@ -223,11 +223,12 @@ final class Ballot {
 
     /** Applies changed options while the node runs: votes, two_node and the tie-breaker may differ. */
     void reload(VoteOptions changed) {
+        boolean hadDevice = options.deviceConfigured();
         options = changed;
         if (!changed.waitForAll()) waitForAll(false);
         own.votes = changed.ownVotes();
         own.expected = changed.startExpected(trackingBarrier);
-        if (changed.deviceConfigured()) deviceVotes = changed.deviceVotes();
+        if (changed.deviceConfigured() || hadDevice) deviceVotes = changed.deviceVotes();
     }
 
     void expectOfMembers(int votes) {

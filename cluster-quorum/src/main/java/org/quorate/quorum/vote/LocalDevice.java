@@ -19,6 +19,7 @@ import org.quorate.spi.QuorumEngine.Input;
  */
 final class LocalDevice {
     private static final long NEVER = Long.MAX_VALUE;
+ private static final int FLAGS = NodeInfo.DEVICE_REGISTERED | NodeInfo.DEVICE_ALIVE | NodeInfo.DEVICE_CASTS | NodeInfo.DEVICE_MASTER_WINS;
 
     private final Ballot ballot;
     private Input.@Nullable RegisterDevice registering;
@@ -38,6 +39,9 @@ final class LocalDevice {
     boolean isHolding() {
         return holding;
     }
+
+    /** Updates the flags of a nodeinfo that this node sent earlier, so that it cannot bring back a lost vote. */
+    int withPresentFlags(int sentFlags) { return (sentFlags & ~FLAGS) | (ballot.own().flags & FLAGS); }
 
     void viewStarted(long nowNanos, RingId newRing) {
         ringId = newRing;
@@ -116,10 +120,7 @@ final class LocalDevice {
         if (refusal.isPresent()) return refusal;
         ballot.own()
                 .set(
-                        NodeInfo.DEVICE_REGISTERED
-                                | NodeInfo.DEVICE_ALIVE
-                                | NodeInfo.DEVICE_CASTS
-                                | NodeInfo.DEVICE_MASTER_WINS,
+                        FLAGS,
                         false);
         deadline = NEVER;
         holding = false;

@@ -1,13 +1,14 @@
 package org.quorate.quorum.vote;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
-/** Reads numbers from the options of the quorum section. */
-record OptionReader(Map<String, String> options) {
+/** Reads values from the options of the quorum section. */
+public record OptionReader(Map<String, String> options) {
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]+");
 
     /** Returns a decimal number from 0 to 2^31-1, or empty. As in Corosync it may have a sign and leading zeros. */
@@ -20,15 +21,15 @@ record OptionReader(Map<String, String> options) {
         }
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         return options.containsKey(key);
     }
 
-    String text(String key) {
+    public String text(String key) {
         return options.getOrDefault(key, "").strip();
     }
 
-    int number(String key, int absent) {
+    public int number(String key, int absent) {
         if (!has(key)) return absent;
         return number(text(key))
                 .orElseThrow(() -> invalid(
@@ -43,7 +44,30 @@ record OptionReader(Map<String, String> options) {
         return value != 0;
     }
 
-    static ClusterException invalid(String message) {
+    /** Returns a positive time that is given in milliseconds. */
+    public long nanos(String key, long absentNanos) {
+        if (!has(key)) return absentNanos;
+        int millis = number(key, 0);
+        if (millis == 0) throw invalid(key, "1 ms or more");
+        return millis * 1_000_000L;
+    }
+
+    /** Returns a switch of the quorum device; {@code allowed} lists the values for an error. */
+    public boolean isOn(String key, boolean absent, String allowed) {
+        if (!has(key)) return absent;
+        return switch (text(key).toLowerCase(Locale.ROOT)) {
+            case "on", "yes", "1" -> true;
+            case "off", "no", "0" -> false;
+            default -> throw invalid(key, allowed);
+        };
+    }
+
+    /** Returns the error for an option that has none of the {@code allowed} values. */
+    public ClusterException invalid(String key, String allowed) {
+        return invalid("quorum." + key + " is " + (has(key) ? '"' + text(key) + '"' : "missing") + "; use " + allowed);
+    }
+
+    public static ClusterException invalid(String message) {
         return new ClusterException(Code.CONFIGURATION_INVALID, message);
     }
 }

@@ -235,7 +235,7 @@ public final class VoteEngine implements QuorumEngine {
         NodeState stateBefore = voter.state;
         boolean saysQuorate = (info.flags() & NodeInfo.QUORATE) != 0;
         boolean leaving = (info.flags() & NodeInfo.LEAVING) != 0;
-        voter.flags = info.flags();
+        voter.flags = from.equals(self) ? device.withPresentFlags(info.flags()) : info.flags();
         voter.votes = info.votes();
         voter.state = leaving ? NodeState.LEAVING : NodeState.MEMBER;
         boolean mayFall = leaving;

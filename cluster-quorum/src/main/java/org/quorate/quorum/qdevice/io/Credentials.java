@@ -1,0 +1,119 @@
+package org.quorate.quorum.qdevice.io;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.security.KeyStore;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.KeyStoreException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/** The certificates for the arbiter. They are read for each connection, so they can be replaced while the node runs. */
+final class Credentials {
+    private static final Path DEBIAN_DIRECTORY = Path.of("/etc/corosync/qdevice/net/nssdb");
+    private static final String AUTHORITY = "ca.pem";
+    private static final String BUNDLE = "qdevice-net-node.p12";
+    /** Every arbiter has this name. Its authority also signs the certificates of clusters, which must not pass for it. */
+    private static final String ARBITER_NAME = "CN=Qnetd Server";
+    private static final Pattern PEM_KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END");
+    private static final char[] NO_PASSWORD = {};
+
+    private final List<Path> directories;
+
+    Credentials(Optional<Path> dataDir) {
+        directories = Stream.concat(dataDir.map(each -> each.resolve("qdevice")).stream(), Stream.of(DEBIAN_DIRECTORY)).toList();
+    }
+
+    /** Performs the TLS handshake on {@code plain}, and checks that the peer is the arbiter. Blocks. */
+    Socket secure(Socket plain) throws IOException {
+        SSLSocket tls = (SSLSocket) context().getSocketFactory().createSocket(plain, null, plain.getPort(), true);
+        tls.startHandshake();
+        String subject = tls.getSession().getPeerPrincipal().getName();
+        if (!List.of(subject.split("(?<!\\\\),", -1)).contains(ARBITER_NAME))
+            throw new SSLPeerUnverifiedException("its certificate is for " + subject + ", not for " + ARBITER_NAME);
+        return tls;
+    }
+
+    private SSLContext context() throws IOException {
+        for (Path directory : directories) {
+            if (!Files.exists(directory.resolve(AUTHORITY)) && !Files.exists(directory.resolve(BUNDLE))) continue;
+            try {
+                return context(directory);
+            } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
+                throw new IOException("cannot use the files in " + directory + " (" + unusable + ")", unusable);
+            }
+        }
+        throw new IOException("found neither " + AUTHORITY + " nor " + BUNDLE + " in " + directories);
+    }
+
+    private static SSLContext context(Path directory) throws IOException, GeneralSecurityException {
+        KeyStore own = identity(directory);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(own, NO_PASSWORD);
+        KeyStore trusted = emptyStore();
+        for (Certificate authority : authorities(directory, own)) trusted.setCertificateEntry("ca-" + trusted.size(), authority);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return context;
+    }
+
+    /** Returns an empty store if there is no client certificate: not every arbiter requires one. */
+    private static KeyStore identity(Path directory) throws IOException, GeneralSecurityException {
+        KeyStore store = emptyStore();
+        if (Files.exists(directory.resolve("client.pem"))) {
+            Certificate[] chain = certificates(directory.resolve("client.pem"));
+            Matcher pem = PEM_KEY.matcher(Files.readString(directory.resolve("client.key")));
+            if (!pem.find()) throw new KeyStoreException("client.key is not an unencrypted PKCS#8 key in PEM format");
+            PrivateKey key = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
+            store.setKeyEntry("client", key, NO_PASSWORD, chain);
+        } else if (Files.exists(directory.resolve(BUNDLE))) {
+            try (InputStream in = Files.newInputStream(directory.resolve(BUNDLE))) {
+                store.load(in, NO_PASSWORD);
+            }
+        }
+        return store;
+    }
+
+    private static List<Certificate> authorities(Path directory, KeyStore own) throws IOException, GeneralSecurityException {
+        if (Files.exists(directory.resolve(AUTHORITY))) return List.of(certificates(directory.resolve(AUTHORITY)));
+        for (String alias : Collections.list(own.aliases())) {
+            Certificate[] chain = own.getCertificateChain(alias);
+            if (chain != null && chain.length > 1) return List.of(chain[chain.length - 1]);
+        }
+        throw new KeyStoreException(AUTHORITY + " is missing, and the client certificate comes without its authority");
+    }
+
+    private static Certificate[] certificates(Path file) throws IOException, GeneralSecurityException {
+        try (InputStream in = Files.newInputStream(file)) {
+            Certificate[] all = CertificateFactory.getInstance("X.509").generateCertificates(in).toArray(Certificate[]::new);
+            if (all.length == 0) throw new KeyStoreException(file.getFileName() + " contains no certificate");
+            return all;
+        }
+    }
+
+    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+}

@@ -1,0 +1,76 @@
+package org.quorate.quorum.qdevice.io;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.quorate.Heuristics;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Runs the programs and the application's check at the same time. Uses one thread, even if a check hangs. Not thread-safe. */
+final class HeuristicsRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(HeuristicsRunner.class);
+
+    private final Heuristics check;
+    private final ThreadPoolExecutor thread;
+    private Future<?> running = CompletableFuture.completedFuture(null);
+
+    HeuristicsRunner(Heuristics check, ThreadFactory threads) {
+        this.check = check;
+        this.thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), threads, new ThreadPoolExecutor.DiscardOldestPolicy());
+    }
+
+    /** Ends the previous run and starts another. {@code result} receives whether everything has passed. */
+    void run(List<List<String>> commands, Consumer<Boolean> result) {
+        cancel();
+        running = thread.submit(() -> result.accept(passes(commands)));
+    }
+
+    private boolean passes(List<List<String>> commands) {
+        List<Process> processes = new ArrayList<>();
+        try {
+            for (List<String> command : commands) {
+                Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+                processes.add(process);
+                process.getOutputStream().close();
+            }
+            return check.check() && allSucceed(processes).get();
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (Exception failure) {
+            LOG.warn("the heuristics of the quorum device count as failed", failure);
+            return false;
+        } finally {
+            processes.stream().filter(Process::isAlive).forEach(HeuristicsRunner::kill);
+        }
+    }
+
+    /** Completes at the first failure, because the cluster may be waiting. */
+    private static Future<Boolean> allSucceed(List<Process> processes) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<?>[] exits = processes.stream().map(process -> process.onExit().thenRun(() -> {
+            if (process.exitValue() != 0) result.complete(false);
+        })).toArray(CompletableFuture<?>[]::new);
+        Future<?> unused = CompletableFuture.allOf(exits).thenRun(() -> result.complete(true));
+        return result;
+    }
+
+    private static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Interrupts the check and kills the programs. */
+    void cancel() { running.cancel(true); }
+
+    void close() { thread.shutdownNow(); }
+}
