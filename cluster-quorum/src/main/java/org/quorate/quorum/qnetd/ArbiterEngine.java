@@ -119,6 +119,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
                     && ByteBuffer.wrap(frame).getInt(2) == 0;
             session.send(
                     Message.of(MessageType.SERVER_ERROR)
+                            .with(Option.SEQUENCE, malformed.sequence())
                             .with(Option.ERROR, noReason ? ErrorCode.NONE : malformed.error()),
                     out);
         }

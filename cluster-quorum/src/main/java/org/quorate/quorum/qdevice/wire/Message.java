@@ -33,7 +33,7 @@ public final class Message {
         return new Message(type, List.of());
     }
 
-    /** Returns a copy with the option added, or this message if {@code value} is null. */
+    /** Returns a copy with the option added or replaced, or this message if {@code value} is null. */
     public <T> Message with(Option<T> option, @Nullable T value) {
         return value == null ? this : withAll(option, List.of(value));
     }
@@ -41,6 +41,7 @@ public final class Message {
     /** Returns a copy with the option added once for each value. */
     public <T> Message withAll(Option<T> option, Collection<T> values) {
         List<Option.Field<?>> all = new ArrayList<>(fields);
+        if (option != Option.NODE) all.removeIf(field -> field.option() == option);
         for (T value : values) all.add(new Option.Field<>(option, value));
         return new Message(type, all);
     }
@@ -55,12 +56,12 @@ public final class Message {
         return true;
     }
 
-    /** Returns the last value of an option, or null if it is missing. */
+    /** Returns the value of an option, or null if it is missing. */
     public <T> @Nullable T find(Option<T> option) {
         return option.lastIn(fields);
     }
 
-    /** Returns the last value of an option that the message {@linkplain #has has}. */
+    /** Returns the value of an option that the message {@linkplain #has has}. */
     public <T> T get(Option<T> option) {
         return Objects.requireNonNull(find(option), option.toString());
     }
@@ -89,8 +90,14 @@ public final class Message {
          * An invalid message.
          *
          * @param error the arbiter's answer to it
+         * @param sequence its sequence number, if that precedes the damage
          */
-        record Malformed(ErrorCode error, String detail) implements Decoded {}
+        record Malformed(
+                ErrorCode error, String detail, @Nullable Integer sequence) implements Decoded {
+            Malformed(ErrorCode error, String detail) {
+                this(error, detail, null);
+            }
+        }
     }
 
     /** Decodes a frame, with header, and skips unknown options. Never throws. */
@@ -106,10 +113,17 @@ public final class Message {
         if (length != in.remaining())
             return new Decoded.Malformed(
                     ErrorCode.DECODING_FAILED, "body of " + in.remaining() + " bytes instead of " + length);
+        List<Option.Field<?>> fields = new ArrayList<>();
         try {
-            return new Decoded.Ok(new Message(MessageType.values()[type], Option.readFields(in, Option.CODES)));
+            Option.readFields(in, Option.CODES, field -> {
+                if (field.option() != Option.NODE && field.option().lastIn(fields) != null)
+                    throw new Option.InvalidException(field.option() + " is repeated");
+                fields.add(field);
+            });
+            return new Decoded.Ok(new Message(MessageType.values()[type], fields));
         } catch (Option.InvalidException invalid) {
-            return new Decoded.Malformed(ErrorCode.DECODING_FAILED, String.valueOf(invalid.getMessage()));
+            return new Decoded.Malformed(
+                    ErrorCode.DECODING_FAILED, String.valueOf(invalid.getMessage()), Option.SEQUENCE.lastIn(fields));
         }
     }
 

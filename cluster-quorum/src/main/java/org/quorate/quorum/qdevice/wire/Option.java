@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.RingId;
@@ -112,8 +113,7 @@ public final class Option<T> {
     }
 
     /** Reads the rest of {@code in}, and skips options that are not {@code wanted}. */
-    static List<Field<?>> readFields(ByteBuffer in, List<Integer> wanted) {
-        List<Field<?>> fields = new ArrayList<>();
+    static void readFields(ByteBuffer in, List<Integer> wanted, Consumer<Field<?>> out) {
         while (in.hasRemaining()) {
             if (in.remaining() < HEADER_BYTES) throw new InvalidException("truncated option header");
             int code = in.getChar();
@@ -121,10 +121,9 @@ public final class Option<T> {
             if (length > in.remaining())
                 throw new InvalidException("option " + code + " needs " + length + " bytes of " + in.remaining());
             Option<?> option = BY_CODE.get(code);
-            if (option != null && wanted.contains(code)) fields.add(option.read(in.slice(in.position(), length)));
+            if (option != null && wanted.contains(code)) out.accept(option.read(in.slice(in.position(), length)));
             in.position(in.position() + length);
         }
-        return fields;
     }
 
     static byte[] writeFields(List<Field<?>> fields) {
@@ -153,7 +152,8 @@ public final class Option<T> {
     }
 
     private static ListedNode readNode(ByteBuffer in) {
-        List<Field<?>> fields = readFields(in, List.of(NODE_ID.code, DATA_CENTER_ID.code, NODE_STATE.code));
+        List<Field<?>> fields = new ArrayList<>();
+        readFields(in, List.of(NODE_ID.code, DATA_CENTER_ID.code, NODE_STATE.code), fields::add);
         Integer id = NODE_ID.lastIn(fields);
         if (id == null || id == 0) throw new InvalidException("listed node without an id");
         Integer dataCenter = DATA_CENTER_ID.lastIn(fields);

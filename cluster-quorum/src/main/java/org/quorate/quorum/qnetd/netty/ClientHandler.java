@@ -73,7 +73,8 @@ final class ClientHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private void tlsFailed(ChannelHandlerContext context, Throwable cause) {
         if (!hasFailed)
             arbiter.refused(
-                    Refusal.TLS_FAILED.name(), "client at " + context.channel().remoteAddress() + ": " + cause);
+                    Refusal.TLS_FAILED.name(),
+                    "client at " + context.channel().remoteAddress() + ": " + ServerTls.explain(cause));
         hasFailed = true;
     }
 

@@ -40,6 +40,15 @@ final class ServerTls implements AutoCloseable {
         return handler;
     }
 
+    /** Describes a failure, with its remedy if that is known. */
+    static String explain(Throwable failure) {
+        String text = failure.toString();
+        if (!text.contains("Illegal server name"))
+            return text.substring(0, Math.min(text.length(), 200)); // may quote all input
+        return "Java rejects the server name that this client sends, as it does that of corosync-qdevice;"
+                + " start this JVM with -Djdk.tls.server.disableExtensions=server_name";
+    }
+
     /** Returns the common name in the client's certificate; empty if there is none. */
     static Optional<String> certifiedName(SslHandler handler) {
         try {
@@ -50,7 +59,7 @@ final class ServerTls implements AutoCloseable {
     }
 
     /** Returns the most specific common name of a subject. */
-    static Optional<String> commonName(String subject) {
+    private static Optional<String> commonName(String subject) {
         return ATTRIBUTE
                 .matcher(subject)
                 .results()
