@@ -1,5 +1,8 @@
 package org.quorate.quorum.vote;
 
+import org.quorate.NodeId;
+import org.quorate.spi.QuorumSettings;
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -55,6 +58,27 @@ class LocalDeviceTest {
                             .toList())
                     .isEqualTo(recorded(sender));
         }
+    }
+
+    @Test
+    void itsVotesAreNotExpectedAfterItsRemoval() {
+        VoteCluster cluster = cluster(2, OPTIONS);
+        cluster.reload(VoteCluster.nodes(1, 1));
+        assertThat(cluster.state(1).expectedVotes()).isEqualTo(2);
+    }
+
+    @Test
+    void anEarlierMessageOfThisNodeDoesNotBringBackALostVote() {
+        NodeId self = NodeId.of(1);
+        RingId ring = new RingId(1, 5);
+        VoteEngine engine = new VoteEngine(new QuorumSettings(self, VoteCluster.nodes(1, 1), new TreeMap<>(OPTIONS), Map.of()));
+        int voting = NodeInfo.DEVICE_REGISTERED | NodeInfo.DEVICE_ALIVE | NodeInfo.DEVICE_CASTS;
+        VoteMessage registered = new DeviceRegister(true, NAME);
+        VoteMessage earlier = new NodeInfo(1, 1, 3, voting);
+        for (Input input : List.of(new Input.ViewStarted(ring, List.of(self), List.of(self)), new Input.RegisterDevice(NAME),
+                new Input.Message(self, registered.function(), registered.encode()), new Input.PollDevice(NAME, ring, true), new Input.PollDevice(NAME, ring, false),
+                new Input.Message(self, earlier.function(), earlier.encode()), new Input.SyncDone())) engine.step(0, input, effect -> {});
+        assertThat(engine.state().totalVotes()).isEqualTo(1);
     }
 
     @Test

@@ -31,7 +31,7 @@ final class ArbiterConnection {
     private static final int MAX_WAITING_OPERATIONS = 256;
     private static final String CHECK_NETWORK = "check the arbiter and the network";
 
-    private interface Operation { void run() throws IOException; }
+    private interface Operation { void run() throws IOException, InterruptedException; }
 
     private final Consumer<DeviceInput> listener;
     private final ExecutorService writer;
@@ -113,7 +113,7 @@ final class ArbiterConnection {
                     operation.run();
                 } catch (EOFException closed) {
                     fail("it closed the connection");
-                } catch (IOException | RuntimeException failure) {
+                } catch (IOException | InterruptedException | RuntimeException failure) {
                     fail(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
                 }
             });

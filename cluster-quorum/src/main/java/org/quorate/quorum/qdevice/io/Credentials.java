@@ -1,5 +1,9 @@
 package org.quorate.quorum.qdevice.io;
 
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Base64;
@@ -26,10 +30,12 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** The certificates for the arbiter. They are read for each connection, so they can be replaced while the node runs. */
+/** The certificates for the arbiter. They are read for each connection, so they can be replaced while the node runs. Thread-safe. */
 final class Credentials {
     private static final Path DEBIAN_DIRECTORY = Path.of("/etc/corosync/qdevice/net/nssdb");
     private static final String AUTHORITY = "ca.pem";
+private static final String CERTIFICATE = "client.pem";
+private static final String KEY = "client.key";
     private static final String BUNDLE = "qdevice-net-node.p12";
     /** Every arbiter has this name. Its authority also signs the certificates of clusters, which must not pass for it. */
     private static final String ARBITER_NAME = "CN=Qnetd Server";
@@ -37,13 +43,17 @@ final class Credentials {
     private static final char[] NO_PASSWORD = {};
 
     private final List<Path> directories;
+    private final ReentrantLock lock = new ReentrantLock();
+    private @Nullable Loaded loaded; // guarded by lock
+
+    private record Loaded(List<ByteBuffer> files, SSLContext context) {}
 
     Credentials(Optional<Path> dataDir) {
         directories = Stream.concat(dataDir.map(each -> each.resolve("qdevice")).stream(), Stream.of(DEBIAN_DIRECTORY)).toList();
     }
 
     /** Performs the TLS handshake on {@code plain}, and checks that the peer is the arbiter. Blocks. */
-    Socket secure(Socket plain) throws IOException {
+    Socket secure(Socket plain) throws IOException, InterruptedException {
         SSLSocket tls = (SSLSocket) context().getSocketFactory().createSocket(plain, null, plain.getPort(), true);
         tls.startHandshake();
         String subject = tls.getSession().getPeerPrincipal().getName();
@@ -52,16 +62,32 @@ final class Credentials {
         return tls;
     }
 
-    private SSLContext context() throws IOException {
+    private SSLContext context() throws IOException, InterruptedException {
         for (Path directory : directories) {
             if (!Files.exists(directory.resolve(AUTHORITY)) && !Files.exists(directory.resolve(BUNDLE))) continue;
             try {
-                return context(directory);
+                return cachedContext(directory);
             } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
                 throw new IOException("cannot use the files in " + directory + " (" + unusable + ")", unusable);
             }
         }
         throw new IOException("found neither " + AUTHORITY + " nor " + BUNDLE + " in " + directories);
+    }
+
+    /** Decrypting a PKCS#12 file of NSS takes seconds of processor time. If an attempt to connect times out meanwhile, the next one uses the result. */
+    private SSLContext cachedContext(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            List<ByteBuffer> files = new ArrayList<>();
+            for (String name : List.of(AUTHORITY, CERTIFICATE, KEY, BUNDLE)) {
+                Path file = directory.resolve(name);
+                if (Files.exists(file)) files.add(ByteBuffer.wrap(Files.readAllBytes(file)));
+            }
+            if (loaded == null || !loaded.files.equals(files)) loaded = new Loaded(files, context(directory));
+            return loaded.context;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static SSLContext context(Path directory) throws IOException, GeneralSecurityException {
@@ -80,10 +106,10 @@ final class Credentials {
     /** Returns an empty store if there is no client certificate: not every arbiter requires one. */
     private static KeyStore identity(Path directory) throws IOException, GeneralSecurityException {
         KeyStore store = emptyStore();
-        if (Files.exists(directory.resolve("client.pem"))) {
-            Certificate[] chain = certificates(directory.resolve("client.pem"));
-            Matcher pem = PEM_KEY.matcher(Files.readString(directory.resolve("client.key")));
-            if (!pem.find()) throw new KeyStoreException("client.key is not an unencrypted PKCS#8 key in PEM format");
+        if (Files.exists(directory.resolve(CERTIFICATE))) {
+            Certificate[] chain = certificates(directory.resolve(CERTIFICATE));
+            Matcher pem = PEM_KEY.matcher(Files.readString(directory.resolve(KEY)));
+            if (!pem.find()) throw new KeyStoreException(KEY + " is not an unencrypted PKCS#8 key in PEM format");
             PrivateKey key = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
             store.setKeyEntry("client", key, NO_PASSWORD, chain);
         } else if (Files.exists(directory.resolve(BUNDLE))) {

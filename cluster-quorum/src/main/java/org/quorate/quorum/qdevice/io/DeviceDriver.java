@@ -26,6 +26,7 @@ final class DeviceDriver implements Engine<DeviceInput, DeviceEffect.Poll> {
     private final QuorumHost host;
     private final HeuristicsRunner heuristics;
     private final DeviceClient client;
+private final Credentials credentials;
     /** Inputs from other threads. Each is taken by the tick that follows its arrival. */
     private final ArrayDeque<DeviceInput> inbox = new ArrayDeque<>();
     private @Nullable ArbiterConnection connection;
@@ -38,6 +39,7 @@ final class DeviceDriver implements Engine<DeviceInput, DeviceEffect.Poll> {
         this.self = self;
         this.host = host;
         this.heuristics = heuristics;
+this.credentials = new Credentials(host.dataDir());
         this.client = new DeviceClient(options, host.config().clusterName(), self, new SplittableRandom());
         this.logged = client.status().message();
     }
@@ -67,7 +69,7 @@ final class DeviceDriver implements Engine<DeviceInput, DeviceEffect.Poll> {
         else if (effect instanceof DeviceEffect.ExclusiveVote vote) host.exclusiveVote(vote.ring(), vote.granted());
         else if (effect instanceof DeviceEffect.Connect) connect();
         else if (effect instanceof DeviceEffect.Send send) later(open -> open.send(send.message()));
-        else if (effect instanceof DeviceEffect.StartTls) later(open -> open.startTls(new Credentials(host.dataDir())));
+        else if (effect instanceof DeviceEffect.StartTls) later(open -> open.startTls(credentials));
         else if (effect instanceof DeviceEffect.Disconnect) disconnect();
         else if (effect instanceof DeviceEffect.CancelHeuristics) heuristics.cancel();
         else if (effect instanceof DeviceEffect.RunHeuristics run)

@@ -1,0 +1,47 @@
+package org.quorate.quorum.qdevice.io;
+
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.interop.Await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@DisabledOnOs(OS.WINDOWS)
+class HeuristicsRunnerTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    @ParameterizedTest
+    @CsvSource({"true,true,true,true", "false,true,true,false", "true,sleep 600,false,false", "true,true,/no/such/program,false"})
+    void passesOnlyIfEverythingDoes(boolean check, String first, String second, boolean passes) {
+        HeuristicsRunner runner = new HeuristicsRunner(() -> check, Thread::new);
+        try {
+            CompletableFuture<Boolean> result = new CompletableFuture<>();
+            runner.run(List.of(List.of(first.split(" ", -1)), List.of(second)), result::complete);
+            assertThat(result).succeedsWithin(LIMIT).isEqualTo(passes);
+        } finally {
+            runner.close();
+        }
+    }
+
+    @Test
+    void cancellingKillsAProgramAndItsChildren() {
+        HeuristicsRunner runner = new HeuristicsRunner(() -> true, Thread::new);
+        try {
+            runner.run(List.of(List.of("sh", "-c", "sleep 601 & wait")), passed -> {});
+            Predicate<ProcessHandle> sleeps = each -> each.info().commandLine().orElse("").endsWith("sleep 601");
+            ProcessHandle child = Await.value(LIMIT, "the child runs", () -> "", () -> ProcessHandle.current().descendants().filter(sleeps).findAny(), each -> true);
+            runner.cancel();
+            Await.until(LIMIT, "the child has ended", () -> "", () -> !sleeps.test(child));
+        } finally {
+            runner.close();
+        }
+    }
+}
+
