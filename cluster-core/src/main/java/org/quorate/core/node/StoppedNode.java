@@ -121,7 +121,10 @@ final class StoppedNode {
                             (step, message) ->
                                     asked.progress().accept(new Progress(step.name(), message, step.fraction())))
                     .join(environment.join(asked), credential);
-            return new Ready(read(), false, true, result.warnings());
+            StoredNode node = read();
+            // The certificates for a quorum device come with the roster, and the first ring already needs them.
+            boolean hasDevice = node.config().quorumOptions().containsKey("device.model");
+            return new Ready(hasDevice ? load() : node, false, true, result.warnings());
         } catch (ClusterException failed) {
             isNeeded = failed.isRetryable();
             throw failed;

@@ -34,6 +34,8 @@ private boolean plaintext;
 
 @Override
 public Integer call() throws InterruptedException {
+// Java rejects the server name that corosync-qdevice sends.
+System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
 Arbiter arbiter = builder().start();
 ArbiterAgent agent = new ArbiterAgent(arbiter, dataDir());
 Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(agent, arbiter), "arbiter-stop"));

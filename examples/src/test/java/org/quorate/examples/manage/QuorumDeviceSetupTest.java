@@ -1,5 +1,6 @@
 package org.quorate.examples.manage;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterEach;
 import org.quorate.Arbiter;
 import org.quorate.ArbiterStatus;
@@ -82,6 +83,7 @@ assertThat(key("pear")).doesNotExist();
 }
 
 @Test
+@Tag("long")
 void absentAndNewNodesGetTheCertificate() {
 nodes.node("pear").close();
 nodes.awaitMembers(1, "apple");
