@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.core.system.SystemHost;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -56,11 +57,8 @@ final class ArbiterBuilder implements Arbiter.Builder {
 
     private InetSocketAddress local(int number) {
         if (address.isEmpty()) return new InetSocketAddress(number);
-        InetSocketAddress local = new InetSocketAddress(address.get(), number);
-        if (local.isUnresolved())
-            throw new ClusterException(
-                    Code.ADDRESS_NOT_LOCAL, "cannot resolve " + address.get() + "; use an address of this host");
-        return local;
+        return new SystemHost().resolve(address.get()).stream().findFirst().map(found -> new InetSocketAddress(found, number)).orElseThrow(() -> new ClusterException(
+                    Code.ADDRESS_NOT_LOCAL, "cannot resolve " + address.get() + "; use an address of this host"));
     }
 
     private static int checked(int port) {

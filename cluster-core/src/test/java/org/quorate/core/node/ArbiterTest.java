@@ -60,7 +60,7 @@ class ArbiterTest {
     @Test
     void aManInTheMiddleCannotUseTheToken() throws IOException {
         try (Arbiter arbiter = builder("a").start();
-                ServerSocket middle = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+                ServerSocket middle = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             OwnThread.newThread("middle", () -> relay(middle, arbiter.setupPort()))
                     .start();
             String token = token(arbiter);
@@ -77,7 +77,7 @@ class ArbiterTest {
         Duration limit = Duration.ofMinutes(1);
         try (JoinConnection client = JoinConnection.accept(middle.accept(), own, shown -> true, random);
                 JoinConnection server = JoinConnection.connect(
-                        new InetSocketAddress(HOST, port),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                         Optional.empty(),
                         shown -> true,
                         limit,
