@@ -23,8 +23,8 @@ import org.quorate.spi.ArbiterProvider.Limits;
  * The server side of the quorum device protocol: admits connections to their clusters, and drops those that go silent.
  * Nothing is persisted; after a restart, clients report everything again.
  *
- * <p>A connection sends preinit, optionally starttls, and init. Differs: corosync-qnetd lets a client repeat these
- * steps. Here each succeeds only once, so that a connection cannot change its identity.
+ * <p>A connection sends preinit, optionally starttls, and init. Each step succeeds only once, so that a
+ * connection cannot change its identity.
  */
 public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> {
     private static final int MAX_NAME_LENGTH = 255;
@@ -128,10 +128,10 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
 
     private void preinit(Session session, Message message, Effects<ArbiterEffect> out) {
         String name = message.find(Option.CLUSTER_NAME);
-        if (name == null) {
-            session.reject(message, ErrorCode.OPTION_MISSING, out);
-        } else if (!session.clusterName.isEmpty()) {
+        if (!session.clusterName.isEmpty()) {
             session.reject(message, ErrorCode.UNEXPECTED_MESSAGE, out);
+        } else if (name == null) {
+            session.reject(message, ErrorCode.OPTION_MISSING, out);
         } else if (name.isEmpty()
                 || name.length() > MAX_NAME_LENGTH
                 || name.chars().anyMatch(Character::isISOControl)) {
@@ -178,8 +178,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
 
     private void init(Session session, Message init, Effects<ArbiterEffect> out) {
         ServedCluster cluster = clusters.get(session.clusterName);
-        ErrorCode error =
-                session.isAdmitted ? ErrorCode.UNEXPECTED_MESSAGE : Init.check(init, !session.clusterName.isEmpty());
+        ErrorCode error = Init.check(init, session);
         if (error == ErrorCode.NONE && cluster != null) error = cluster.conflictWith(init);
         if (error != ErrorCode.NONE) {
             session.count(error, "sent INIT as node " + init.find(Option.NODE_ID), out);

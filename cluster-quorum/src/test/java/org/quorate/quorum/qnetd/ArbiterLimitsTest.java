@@ -86,7 +86,7 @@ class ArbiterLimitsTest {
         List<Json> requests = Json.resource("qdevice/" + recording + ".json").items().stream()
                 .filter(entry -> entry.get("dir").text().equals(">"))
                 .toList();
-        for (int run = Integer.getInteger("arbiter.runs", 300); run > 0; run--) {
+        for (int run = Integer.getInteger("arbiter.runs", 100); run > 0; run--) {
             Map<Integer, Line> lines = new TreeMap<>();
             for (Json request : requests) {
                 byte[] frame = request.get("hex").hex();

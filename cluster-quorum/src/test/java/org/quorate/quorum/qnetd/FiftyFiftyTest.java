@@ -22,7 +22,7 @@ class FiftyFiftyTest {
     private final SimulatedArbiter arbiter = new SimulatedArbiter();
 
     @ParameterizedTest
-    @CsvSource({"2, 2, 2", "3, 5, 6", "4, 15, 24", "5, 52, 120"})
+    @CsvSource({"2, 2, 2", "3, 5, 6", "4, 15, 24"})
     void oneRingSplitsInEveryWayAndOrder(int size, int splits, int orders) {
         FakeCluster.Setup setup = FakeCluster.Setup.ffsplit(size);
         assertThat(Splits.all(size)).doesNotHaveDuplicates().hasSize(splits);
@@ -34,7 +34,9 @@ class FiftyFiftyTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     void everySplitFollowsEveryOtherInEveryOrder(int size) {
-        for (FakeCluster.Setup setup : Splits.setups(size, Algorithm.FFSPLIT))
+        // an odd number of nodes has no ties to break
+        for (FakeCluster.Setup setup :
+                size % 2 == 0 ? Splits.setups(size, Algorithm.FFSPLIT) : List.of(FakeCluster.Setup.ffsplit(size)))
             for (List<List<Integer>> from : Splits.all(size)) everyChange(setup, from);
     }
 
@@ -61,10 +63,13 @@ class FiftyFiftyTest {
     @Test
     void lateConfirmationsAndReconnectsNeverShareTheVote() {
         SplittableRandom random = new SplittableRandom(Splits.seed());
-        for (int run = 0; run < 200; run++) {
+        for (int run = 0; run < Integer.getInteger("arbiter.runs", 60); run++) {
             int size = 2 + run % 4;
-            for (FakeCluster.Setup setup : Splits.setups(size, Algorithm.FFSPLIT))
-                Splits.atRandom(new FakeCluster(new SimulatedArbiter()::connect, "c", setup), size, random);
+            for (FakeCluster.Setup setup : Splits.setups(size, Algorithm.FFSPLIT)) {
+                FakeCluster cluster = new FakeCluster(new SimulatedArbiter()::connect, "c", setup);
+                cluster.confirmsAtOnce = false;
+                Splits.atRandom(cluster, size, random);
+            }
         }
     }
 

@@ -57,10 +57,9 @@ final class Splits {
         return split.stream().filter(part -> part.contains(id)).findFirst().orElseThrow();
     }
 
-    /** Lets nodes report overlapping rings, change their heuristics, confirm late, disconnect and come back. */
+    /** Lets nodes report overlapping rings, change their heuristics, confirm, disconnect and come back. */
     static void atRandom(FakeCluster cluster, int size, SplittableRandom random) {
         List<List<List<Integer>>> splits = all(size);
-        cluster.confirmsAtOnce = false;
         for (int ring = 8; ring < 14; ring++) {
             List<List<Integer>> split = splits.get(random.nextInt(splits.size()));
             for (int steps = random.nextInt(12 * size); steps > 0; steps--) {
