@@ -13,11 +13,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** A certificate authority in a directory. Its certificates are like those of Debian's tools: RSA, no extensions. */
-record Certificates(Path folder) {
-    static final String SERVER = "Qnetd Server";
+public record Certificates(Path folder) {
+    public static final String SERVER = "Qnetd Server";
     private static final String PASSWORD = "test";
 
-    static Certificates create(Path folder) {
+    public static Certificates create(Path folder) {
         Certificates created = new Certificates(folder);
         created.run(
                 "openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -subj '/CN=QNet CA' -out ca.pem; openssl genrsa -out shared.key 2048");
@@ -25,7 +25,7 @@ record Certificates(Path folder) {
         return created;
     }
 
-    void issue(String name) {
+    public void issue(String name) {
         run("""
             openssl req -new -key shared.key -subj "/CN=$1" | openssl x509 -req -CA ca.pem -CAkey ca.key -out "$1.pem"
             openssl pkcs12 -export -inkey shared.key -in "$1.pem" -certfile ca.pem -name "$2" -passout "pass:$3" \\
@@ -45,7 +45,7 @@ record Certificates(Path folder) {
     }
 
     /** Returns a context that trusts this authority, with the key of an issued certificate unless it is anonymous. */
-    SSLContext context(String name, boolean isAnonymous) {
+    public SSLContext context(String name, boolean isAnonymous) {
         try {
             KeyStore own = KeyStore.getInstance(folder.resolve(name + ".p12").toFile(), PASSWORD.toCharArray());
             KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");

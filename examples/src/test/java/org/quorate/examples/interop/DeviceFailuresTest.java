@@ -74,7 +74,7 @@ startAlone(ring);
     @ValueSource(strings = {"ffsplit", "lms", "2nodelms"})
     void everyMixOfProgramsHasTheSameTable(String algorithm) throws Exception {
         List<Callable<String>> rings = new ArrayList<>();
-        for (String kinds : System.getProperty("device.kinds", "CCC,JJC,CCJ,JCC,CJJ").split(",", -1)) rings.add(() -> run(kinds, algorithm));
+        for (String kinds : List.of("CCC", "JJC", "CCJ", "JCC", "CJJ")) rings.add(() -> run(kinds, algorithm));
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             List<String> failures = new ArrayList<>();
@@ -139,7 +139,7 @@ startAlone(ring);
 
     private static void start(DeviceRing ring, String algorithm) throws IOException {
         ring.configure(algorithm);
-        for (int host : List.of(ARBITER, 1, 2)) ring.start(host);
+        ring.start(ARBITER, 1, 2);
         ring.await("started", WHOLE, WHOLE);
     }
 

@@ -57,7 +57,12 @@ final class DeviceRing implements AutoCloseable {
                     .replaceFirst("(?s)(corosync_votequorum\n).*(}\nlogging)", "$1" + (algorithm.isEmpty() ? "" : device) + "$2"));
     }
 
-    void start(int host) {
+    void start(int... numbers) {
+        for (int host : numbers) spawn(host);
+        for (int host : numbers) if (host != ARBITER && !jvms.containsKey(host)) startDevice(host);
+    }
+
+    private void spawn(int host) {
         boolean isJvm = kinds.charAt(host - 1) == 'J';
         Path log = hosts.hostFolder(host).resolve("device.log");
         shell(host, "mkdir -p /run/corosync-qnetd /run/corosync-qdevice");
@@ -68,10 +73,15 @@ final class DeviceRing implements AutoCloseable {
             jvms.put(host, node);
             processes.put(host, List.of(node.process()));
         } else {
-            HostProcess daemon = hosts.startDaemon(host);
-            Await.until(LIMIT, "the daemon runs", daemon::tail, () -> hosts.quorum(host).isPresent());
-            processes.put(host, List.of(daemon, hosts.spawn(host, log, "corosync-qdevice", "-f")));
+            processes.put(host, List.of(hosts.startDaemon(host)));
         }
+    }
+
+    /** Starts corosync-qdevice once the nodes have met: a daemon aborts if an unknown node registers its device. */
+    private void startDevice(int host) {
+        Await.until(LIMIT, "the nodes have met", () -> hosts.report(25), () -> state(host).startsWith("together"));
+        Path log = hosts.hostFolder(host).resolve("device.log");
+        processes.put(host, List.of(hosts.daemon(host), hosts.spawn(host, log, "corosync-qdevice", "-f")));
     }
 
     void shell(int host, String script) { hosts.in(host, "sh", "-ec", script).outputOrFail(script); }
