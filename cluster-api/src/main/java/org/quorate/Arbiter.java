@@ -1,10 +1,11 @@
 package org.quorate;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import org.quorate.internal.Implementation;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.quorate.internal.Implementation;
+
 /**
  * The third vote for clusters of two: decides which half of a split cluster may continue. It serves many clusters, of
  * Quorate nodes and of Corosync daemons, and sees none of their data. Run it on a machine that is not one of their

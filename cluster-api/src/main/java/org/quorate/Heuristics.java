@@ -1,6 +1,5 @@
 package org.quorate;
 
-
 /**
  * Checks whether this node can do useful work. If the cluster splits into equal partitions, the arbiter of the quorum device prefers the one whose checks pass.
  *

@@ -1,7 +1,7 @@
 package org.quorate;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.spi.QuorumState;
 
 /**

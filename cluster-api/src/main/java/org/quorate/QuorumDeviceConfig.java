@@ -1,13 +1,14 @@
 package org.quorate;
 
-import java.util.Collections;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
 /**
  * The quorum device that {@link ClusterAdmin#setQuorumDevice} sets up: an {@link Arbiter} or a {@code corosync-qnetd}.
  * Choose one of {@link #token}, {@link #certificates} and {@link #withoutTls}; the last call counts. Immutable.
@@ -24,7 +25,8 @@ public final class QuorumDeviceConfig {
     private final Optional<String> token;
     private final Optional<Path> certificates;
 
-    private QuorumDeviceConfig(Map<String, String> options, int setupPort, Optional<String> token, Optional<Path> certificates) {
+    private QuorumDeviceConfig(
+            Map<String, String> options, int setupPort, Optional<String> token, Optional<Path> certificates) {
         this.options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
         this.setupPort = setupPort;
         this.token = token;
@@ -36,7 +38,10 @@ public final class QuorumDeviceConfig {
         if (!host.matches("[\\w.-]{1,255}|\\p{XDigit}*:\\p{XDigit}*:[\\w.:%-]{0,64}"))
             throw new IllegalArgumentException("'" + host + "' is not a host name or address; give it without a port");
         return new QuorumDeviceConfig(
-                Map.of("net.host", host, TLS, "required"), Arbiter.DEFAULT_SETUP_PORT, Optional.empty(), Optional.empty());
+                Map.of("net.host", host, TLS, "required"),
+                Arbiter.DEFAULT_SETUP_PORT,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns a copy that gets its certificate from the arbiter, with a token of {@link Arbiter#createToken}. */
@@ -55,7 +60,8 @@ public final class QuorumDeviceConfig {
      * directory is not needed after the change.
      */
     public QuorumDeviceConfig certificates(Path directory) {
-        return new QuorumDeviceConfig(with(TLS, "required").options, setupPort, Optional.empty(), Optional.of(directory));
+        return new QuorumDeviceConfig(
+                with(TLS, "required").options, setupPort, Optional.empty(), Optional.of(directory));
     }
 
     /** Returns the directory with the certificates. */
@@ -95,7 +101,8 @@ public final class QuorumDeviceConfig {
     public QuorumDeviceConfig timeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofSeconds(2)) < 0 || timeout.compareTo(Duration.ofSeconds(150)) > 0)
             throw new IllegalArgumentException("the timeout of the device is " + timeout + "; use 2 to 150 s");
-        return with("timeout", Long.toString(timeout.toMillis())).with("sync_timeout", Long.toString(3 * timeout.toMillis()));
+        return with("timeout", Long.toString(timeout.toMillis()))
+                .with("sync_timeout", Long.toString(3 * timeout.toMillis()));
     }
 
     /** Returns a copy in which the half with {@code node} wins a tie, instead of the half with the lowest id. */

@@ -1,8 +1,8 @@
 package org.quorate.internal;
 
-import org.quorate.Arbiter;
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -25,7 +25,7 @@ public interface Implementation {
 
     ClusterManager.Builder builder();
 
-Arbiter.Builder arbiterBuilder();
+    Arbiter.Builder arbiterBuilder();
 
     String encode(JoinInfo info);
 

@@ -1,10 +1,10 @@
 package org.quorate.spi;
 
-import java.util.Optional;
 import java.nio.file.Path;
-import org.quorate.RingId;
+import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.Heuristics;
+import org.quorate.RingId;
 
 /** What a node offers to a quorum provider that consults something outside the ring, such as an arbiter. */
 public interface QuorumHost {

@@ -1,11 +1,11 @@
 package org.quorate.spi;
 
-import java.util.Optional;
-import org.quorate.QuorumDeviceStatus;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.NodeId;
+import org.quorate.QuorumDeviceStatus;
 
 /**
  * The decision of a quorum provider, with its numbers.
@@ -62,7 +62,18 @@ public record QuorumState(
 
     /** Returns a copy with the state of the quorum device. */
     public QuorumState withDevice(QuorumDeviceStatus status) {
-        return new QuorumState(isQuorate, expectedVotes, highestExpected, totalVotes, quorum, flags, votes, message, basis, deviceVotes, Optional.of(status));
+        return new QuorumState(
+                isQuorate,
+                expectedVotes,
+                highestExpected,
+                totalVotes,
+                quorum,
+                flags,
+                votes,
+                message,
+                basis,
+                deviceVotes,
+                Optional.of(status));
     }
 
     /** Returns one line for people: whether the node is quorate, and why. */
@@ -119,24 +130,28 @@ public record QuorumState(
      * @param device what the node has announced about its quorum device
      */
     public record NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state, Set<DeviceFlag> device) {
-/** Copies the set. */
-public NodeVotes { device = Set.copyOf(device); }
+        /** Copies the set. */
+        public NodeVotes {
+            device = Set.copyOf(device);
+        }
 
-/** Creates the votes of a node without a quorum device. */
-public NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state) { this(node, votes, expectedVotes, state, Set.of()); }
-}
+        /** Creates the votes of a node without a quorum device. */
+        public NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state) {
+            this(node, votes, expectedVotes, state, Set.of());
+        }
+    }
 
-/** The values of the status column {@code Qdevice}. */
-public enum DeviceFlag {
-/** The node runs a client of the device. */
-REGISTERED,
-/** That client reports in time. */
-ALIVE,
-/** The device votes for the node. */
-VOTING,
-/** The device's vote alone makes the node's partition quorate. */
-MASTER_WINS
-}
+    /** The values of the status column {@code Qdevice}. */
+    public enum DeviceFlag {
+        /** The node runs a client of the device. */
+        REGISTERED,
+        /** That client reports in time. */
+        ALIVE,
+        /** The device votes for the node. */
+        VOTING,
+        /** The device's vote alone makes the node's partition quorate. */
+        MASTER_WINS
+    }
 
     /** The state of a node from the quorum provider's view. */
     public enum NodeState {

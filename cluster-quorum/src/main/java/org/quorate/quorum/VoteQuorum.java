@@ -1,16 +1,16 @@
 package org.quorate.quorum;
 
-import org.quorate.quorum.qdevice.wire.Algorithm;
 import java.util.ArrayList;
+import java.util.List;
 import org.quorate.ClusterException;
 import org.quorate.quorum.qdevice.DeviceOptions;
-import org.quorate.spi.QuorumHost;
 import org.quorate.quorum.qdevice.io.QuorumWithDevice;
-import java.util.List;
+import org.quorate.quorum.qdevice.wire.Algorithm;
 import org.quorate.quorum.vote.VoteEngine;
 import org.quorate.quorum.vote.VoteOptions;
 import org.quorate.quorum.vote.VoteWarnings;
 import org.quorate.spi.QuorumEngine;
+import org.quorate.spi.QuorumHost;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumSettings;
 
@@ -54,7 +54,9 @@ public final class VoteQuorum implements QuorumProvider {
     public List<String> warnings(QuorumSettings settings) {
         List<String> warnings = new ArrayList<>(VoteWarnings.of(VoteOptions.of(settings), settings));
         try {
-            if (DeviceOptions.of(settings, false).filter(device -> device.algorithm() == Algorithm.TEST).isPresent())
+            if (DeviceOptions.of(settings, false)
+                    .filter(device -> device.algorithm() == Algorithm.TEST)
+                    .isPresent())
                 warnings.add("the algorithm test of the quorum device votes for every partition; use ffsplit");
         } catch (ClusterException invalid) {
             warnings.add("the quorum device is not used: " + invalid.getMessage());

@@ -57,7 +57,7 @@ public final class ConfEditor {
         }
         if (edit instanceof ConfEdit.AddNode add) addNode(add);
         else apply(edit);
-new DeviceEdits(draft).check(edit);
+        new DeviceEdits(draft).check(edit);
         if (draft.isBlocked()) return new EditedConf(null, 0, draft.findings());
         boolean isMoreThanText = edit instanceof ConfEdit.RotateKey || edit instanceof ConfEdit.AddNode;
         if (!isMoreThanText && isAsBefore())
@@ -87,8 +87,8 @@ new DeviceEdits(draft).check(edit);
         else if (edit instanceof ConfEdit.Crypto crypto) crypto(crypto.crypto());
         else if (edit instanceof ConfEdit.TwoNode two) twoNode(two.on());
         else if (edit instanceof ConfEdit.AddDevice add) new DeviceEdits(draft).add(add);
-else if (edit instanceof ConfEdit.RemoveDevice) new DeviceEdits(draft).remove();
-else if (edit instanceof ConfEdit.RotateKey) rotate();
+        else if (edit instanceof ConfEdit.RemoveDevice) new DeviceEdits(draft).remove();
+        else if (edit instanceof ConfEdit.RotateKey) rotate();
         else throw new IllegalArgumentException("unknown kind of edit: " + edit);
     }
 

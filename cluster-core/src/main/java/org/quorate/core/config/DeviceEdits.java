@@ -15,7 +15,8 @@ import org.quorate.core.config.Problem.Code;
  */
 final class DeviceEdits {
     /** Options that votequorum does not accept beside a device. */
-    private static final List<String> CONFLICTING = List.of("two_node", "auto_tie_breaker", "last_man_standing", "allow_downscale");
+    private static final List<String> CONFLICTING =
+            List.of("two_node", "auto_tie_breaker", "last_man_standing", "allow_downscale");
 
     private static final String NET = "net.";
     private static final String REMOVE = "(removeQuorumDevice, 'quorate qdevice remove')";
@@ -78,8 +79,10 @@ final class DeviceEdits {
                             + " one vote, or do without the device");
         boolean changesNodes = edit instanceof ConfEdit.AddNode || edit instanceof ConfEdit.RemoveNode;
         if (changesNodes && isFiftyFifty && draft.nodes().size() % 2 == 1)
-            draft.warn(Code.QUORUM_DEVICE, "the number of nodes will be odd, so the quorum device only adds a part that can fail;"
-                    + " add another node or remove the device " + REMOVE);
+            draft.warn(
+                    Code.QUORUM_DEVICE,
+                    "the number of nodes will be odd, so the quorum device only adds a part that can fail;"
+                            + " add another node or remove the device " + REMOVE);
     }
 
     private Optional<ConfSection> device() {

@@ -136,8 +136,8 @@ public record Problem(Code code, Severity severity, int node, String message) {
         /** {@code expected_votes} overrides the votes of the nodes. */
         EXPECTED_VOTES_WRITTEN(CONFIGURATION),
         /** The quorum device does not fit the cluster. */
-QUORUM_DEVICE(CONFIGURATION),
-/** There is no key to replace. */
+        QUORUM_DEVICE(CONFIGURATION),
+        /** There is no key to replace. */
         NO_KEY(CONFIGURATION),
         /** The edit changes nothing. */
         NOTHING_CHANGES(CONFIGURATION),

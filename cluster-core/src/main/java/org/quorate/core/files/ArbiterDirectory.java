@@ -1,27 +1,29 @@
 package org.quorate.core.files;
 
-import org.quorate.core.pki.ArbiterAuthority;
-import java.util.Arrays;
-import org.quorate.core.pki.CertificateAuthority;
-import java.time.Clock;
-import org.quorate.ClusterException;
-import java.security.GeneralSecurityException;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.quorate.core.pki.Pem;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.Arrays;
+import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.pki.ArbiterAuthority;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.Pem;
 
 /** The data directory of an arbiter, which contains its authority as {@code ca/ca.pem} and {@code ca/ca.key}. */
 public final class ArbiterDirectory {
     private ArbiterDirectory() {}
 
     /** Reads the authority, or creates it at the first start. The caller holds the directory's lock. */
-    public static ArbiterAuthority authority(Path directory, Disk disk, Clock clock, SecureRandom random) throws IOException {
+    public static ArbiterAuthority authority(Path directory, Disk disk, Clock clock, SecureRandom random)
+            throws IOException {
         if (NodeDirectory.at(directory).isInCluster())
-            throw new ClusterException(Code.DATA_DIR_UNUSABLE,
+            throw new ClusterException(
+                    Code.DATA_DIR_UNUSABLE,
                     "the data directory " + directory + " belongs to a node; give the arbiter a directory of its own");
         if (!NodeFiles.isThere(directory, NodeFiles.CA_CERTIFICATE)) { // it is written last
             CertificateAuthority fresh = ArbiterAuthority.newRoot(clock.instant(), random);
@@ -35,8 +37,11 @@ public final class ArbiterDirectory {
                 throw new GeneralSecurityException("the key does not match the certificate");
             return new ArbiterAuthority(new CertificateAuthority(certificate, key, random), random);
         } catch (GeneralSecurityException damaged) {
-            throw new ClusterException(Code.DATA_DIR_UNUSABLE, directory.resolve("ca") + " is damaged (" + damaged.getMessage()
-                    + "); restore it from a backup, or delete it and set the device up again in every cluster", damaged);
+            throw new ClusterException(
+                    Code.DATA_DIR_UNUSABLE,
+                    directory.resolve("ca") + " is damaged (" + damaged.getMessage()
+                            + "); restore it from a backup, or delete it and set the device up again in every cluster",
+                    damaged);
         } finally {
             Arrays.fill(text, (byte) 0);
         }

@@ -1,17 +1,17 @@
 package org.quorate.core.files;
 
-import java.util.Arrays;
-import org.quorate.core.pki.CertificateAuthority;
-import org.quorate.ClusterException;
-import org.quorate.core.pki.Fingerprint;
-import java.security.GeneralSecurityException;
 import java.io.IOException;
-import java.util.List;
 import java.nio.file.Path;
-import org.quorate.core.pki.Pem;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Pem;
 
 /**
  * What the nodes of a cluster need for TLS with their quorum device.
@@ -28,18 +28,28 @@ public record DeviceCertificates(X509Certificate authority, X509Certificate cert
     /** Reads the files in {@code directory}. Throws a {@link ClusterException} if one is missing or damaged. */
     public static DeviceCertificates read(Path directory) {
         try {
-            return parse(NodeFiles.read(directory, AUTHORITY), NodeFiles.read(directory, CERTIFICATE), NodeFiles.read(directory, KEY));
+            return parse(
+                    NodeFiles.read(directory, AUTHORITY),
+                    NodeFiles.read(directory, CERTIFICATE),
+                    NodeFiles.read(directory, KEY));
         } catch (IOException | GeneralSecurityException damaged) {
-            throw new ClusterException(Code.KEY_UNUSABLE, "cannot read the certificates in " + directory + " (" + damaged
-                    + "); it needs " + AUTHORITY + ", " + CERTIFICATE + " and " + KEY + " (PKCS#8) in PEM", damaged);
+            throw new ClusterException(
+                    Code.KEY_UNUSABLE,
+                    "cannot read the certificates in " + directory + " (" + damaged + "); it needs " + AUTHORITY + ", "
+                            + CERTIFICATE + " and " + KEY + " (PKCS#8) in PEM",
+                    damaged);
         }
     }
 
     /** Parses three texts in PEM, and wipes the key. */
-    public static DeviceCertificates parse(byte[] authority, byte[] certificate, byte[] key) throws GeneralSecurityException {
+    public static DeviceCertificates parse(byte[] authority, byte[] certificate, byte[] key)
+            throws GeneralSecurityException {
         try {
             X509Certificate own = Pem.certificate(certificate);
-            return new DeviceCertificates(Pem.certificate(authority), own, Pem.key(key, own.getPublicKey().getAlgorithm()));
+            return new DeviceCertificates(
+                    Pem.certificate(authority),
+                    own,
+                    Pem.key(key, own.getPublicKey().getAlgorithm()));
         } finally {
             Arrays.fill(key, (byte) 0);
         }

@@ -213,7 +213,8 @@ public final class NodeDirectory {
     public static boolean belong(PublicKey open, PrivateKey secret) {
         byte[] probe = {1, 2, 3};
         try {
-            Signature signature = Signature.getInstance(secret.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
+            Signature signature =
+                    Signature.getInstance(secret.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
             signature.initSign(secret);
             signature.update(probe);
             byte[] signed = signature.sign();

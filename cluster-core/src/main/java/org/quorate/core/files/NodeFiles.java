@@ -39,9 +39,9 @@ public final class NodeFiles {
     static final String NODE_CERTIFICATE = "node.pem";
     static final String NODE_KEY = "node.key";
     /** The directory with the certificates for the quorum device. */
-public static final String DEVICE = "qdevice";
+    public static final String DEVICE = "qdevice";
 
-/** Marks an unfinished creation. */
+    /** Marks an unfinished creation. */
     static final String PENDING = "create.pending";
 
     /** Marks an unfinished join. */
@@ -85,8 +85,10 @@ public static final String DEVICE = "qdevice";
         String file = name.substring(name.lastIndexOf('/') + 1);
         if (name.startsWith(BACKUP + "/") || name.startsWith(".sock/")) return Fate.KEPT;
         if (DurableFiles.isTemporary(file)) return Fate.DELETED;
-        if (name.startsWith("ringid_") || name.startsWith("quorum/") || name.startsWith(DEVICE + "/") || name.startsWith("store.db"))
-            return Fate.BACKED_UP;
+        if (name.startsWith("ringid_")
+                || name.startsWith("quorum/")
+                || name.startsWith(DEVICE + "/")
+                || name.startsWith("store.db")) return Fate.BACKED_UP;
         return switch (name) {
             case CONF, KEY, CA_CERTIFICATE, CA_KEY, NODE_CERTIFICATE, NODE_KEY, ROSTER, JOIN_MEMBERS -> Fate.BACKED_UP;
             case JOIN_PASSWORD, JOIN_TOKENS, JOIN_KEY -> Fate.DELETED;

@@ -1,31 +1,31 @@
 package org.quorate.core.join;
 
-import org.quorate.core.pki.ArbiterAuthority;
-import org.quorate.core.pki.CertificateRequest;
-import java.time.Clock;
-import org.quorate.core.files.Disk;
-import java.time.Duration;
-import org.quorate.core.pki.Fingerprint;
 import java.io.IOException;
-import org.quorate.core.join.wire.JoinConnection;
-import org.quorate.core.join.wire.JoinMessage;
-import org.quorate.core.join.wire.JoinRefusal;
-import org.quorate.core.join.auth.JoinToken;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.quorate.core.config.NodeAddition;
-import java.util.Optional;
-import org.quorate.core.join.auth.PasswordFile;
+import java.net.Socket;
 import java.nio.file.Path;
-import org.quorate.core.pki.Pem;
 import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.core.config.NodeAddition;
+import org.quorate.core.files.Disk;
+import org.quorate.core.join.auth.JoinToken;
+import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.ScramAuthenticator;
 import org.quorate.core.join.auth.ScramServer;
-import java.security.SecureRandom;
-import java.net.Socket;
 import org.quorate.core.join.auth.TokenFile;
-import java.security.cert.X509Certificate;
+import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.join.wire.JoinConnection.InvalidMessage;
+import org.quorate.core.join.wire.JoinMessage;
+import org.quorate.core.join.wire.JoinRefusal;
+import org.quorate.core.pki.ArbiterAuthority;
+import org.quorate.core.pki.CertificateRequest;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Pem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The one-time tokens of an arbiter, and its side of their exchange for a certificate. A token is for one cluster name,
@@ -33,7 +33,8 @@ import org.quorate.core.join.wire.JoinConnection.InvalidMessage;
  */
 public final class ArbiterTokens {
     private static final Logger LOG = LoggerFactory.getLogger(ArbiterTokens.class);
-    private static final String WRONG_TOKEN = "the token is wrong, expired or already used; create one with createToken or 'quorate qnetd token'";
+    private static final String WRONG_TOKEN =
+            "the token is wrong, expired or already used; create one with createToken or 'quorate qnetd token'";
 
     private final ArbiterAuthority authority;
     private final TokenFile tokens;
@@ -77,12 +78,19 @@ public final class ArbiterTokens {
 
     private JoinCounter converse(JoinConnection connection, SessionTimeout timeout) throws IOException {
         String cluster = connection.receive(JoinMessage.Hello.class).cluster();
-        connection.send(new JoinMessage.Welcome(JoinMessage.FORMAT, NodeAddition.API_VERSION, "", cluster,
-                Fingerprint.of(authority.certificate()), "arbiter", clock.millis()));
+        connection.send(new JoinMessage.Welcome(
+                JoinMessage.FORMAT,
+                NodeAddition.API_VERSION,
+                "",
+                cluster,
+                Fingerprint.of(authority.certificate()),
+                "arbiter",
+                clock.millis()));
         Optional<String> token = authenticate(connection);
         if (token.isEmpty()) return refuse(connection, WRONG_TOKEN);
         timeout.setKnown();
-        Optional<PublicKey> key = CertificateRequest.key(connection.receive(JoinMessage.Certify.class).request());
+        Optional<PublicKey> key = CertificateRequest.key(
+                connection.receive(JoinMessage.Certify.class).request());
         if (key.isEmpty()) return JoinCounter.DROPPED_MALFORMED;
         String intended = tokens.subject(token.get());
         if (!intended.isEmpty() && !intended.equals(cluster))
@@ -100,7 +108,8 @@ public final class ArbiterTokens {
         JoinMessage.Start start = connection.receive(JoinMessage.Start.class);
         Optional<String> token = ScramAuthenticator.token(start);
         if (token.isEmpty() || !ScramAuthenticator.isWellFormed(start)) return Optional.empty();
-        ScramServer scram = authenticator.challenge(start, Fingerprint.bytes(authority.server().certificate()));
+        ScramServer scram = authenticator.challenge(
+                start, Fingerprint.bytes(authority.server().certificate()));
         connection.send(scram.challenge());
         Optional<JoinMessage.Accepted> accepted = scram.check(connection.receive(JoinMessage.Proof.class));
         if (accepted.isEmpty()) return Optional.empty();

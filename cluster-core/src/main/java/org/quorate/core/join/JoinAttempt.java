@@ -29,7 +29,6 @@ import org.quorate.core.join.JoinFailure.Why;
 import org.quorate.core.join.JoinJournal.JoinKey;
 import org.quorate.core.join.MemberConnection.Target;
 import org.quorate.core.join.auth.Credential;
-import org.quorate.core.join.auth.ScramClient;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinRequest;
 import org.quorate.core.join.wire.MemberAddress;
@@ -175,8 +174,8 @@ final class JoinAttempt {
         joiner.step(
                 JoinStep.AUTHENTICATING,
                 "authenticating to " + connection.welcome().node());
-connection.authenticate(credential, joiner.random());
-}
+        connection.authenticate(credential, joiner.random());
+    }
 
     private void probe(Optional<ProbePlan> plan, PreflightCheck own) {
         if (plan.isEmpty() || joiner.probe().isEmpty()) {
@@ -302,9 +301,7 @@ connection.authenticate(credential, joiner.random());
         } finally {
             Arrays.fill(signing, (byte) 0);
         }
-        throw new JoinFailure(
-                Why.MALFORMED,
-                connection.peer() + " sent invalid data for the new node; discarded it");
+        throw new JoinFailure(Why.MALFORMED, connection.peer() + " sent invalid data for the new node; discarded it");
     }
 
     /** Undoes the join if it is incomplete, and tells the member, which removes the node from the cluster again. */

@@ -1,13 +1,14 @@
 package org.quorate.core.join;
 
-import java.util.Set;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Counts by {@link JoinCounter}. Thread-safe. */
 final class JoinCounters {
-private static final Set<JoinCounter> SUCCESSES = Set.of(JoinCounter.ACCEPTED, JoinCounter.ADMITTED, JoinCounter.CONFIRMED, JoinCounter.RENEWED);
+    private static final Set<JoinCounter> SUCCESSES =
+            Set.of(JoinCounter.ACCEPTED, JoinCounter.ADMITTED, JoinCounter.CONFIRMED, JoinCounter.RENEWED);
 
     private final Map<JoinCounter, Long> counts = new EnumMap<>(JoinCounter.class);
 
@@ -21,9 +22,11 @@ private static final Set<JoinCounter> SUCCESSES = Set.of(JoinCounter.ACCEPTED, J
         return all;
     }
 
-synchronized Map<String, Long> refusals() {
-TreeMap<String, Long> refusals = new TreeMap<>();
-counts.forEach((counter, count) -> { if (!SUCCESSES.contains(counter)) refusals.put(counter.name(), count); });
-return refusals;
-}
+    synchronized Map<String, Long> refusals() {
+        TreeMap<String, Long> refusals = new TreeMap<>();
+        counts.forEach((counter, count) -> {
+            if (!SUCCESSES.contains(counter)) refusals.put(counter.name(), count);
+        });
+        return refusals;
+    }
 }

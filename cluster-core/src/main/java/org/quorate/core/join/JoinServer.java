@@ -43,11 +43,11 @@ public final class JoinServer implements AutoCloseable {
     private volatile boolean closed;
 
     /** Serves one connection, on a thread that may block. */
-interface Handler {
-void serve(Socket peer, String source, SessionTimeout timeout);
-}
+    interface Handler {
+        void serve(Socket peer, String source, SessionTimeout timeout);
+    }
 
-private JoinServer(
+    private JoinServer(
             ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
         this.socket = socket;
         this.limits = limits;
@@ -79,17 +79,28 @@ private JoinServer(
             JoinMember member, InetSocketAddress bind, JoinLimits limits, ThreadFactory threads) {
         JoinCounters counters = new JoinCounters();
         JoinContext context = new JoinContext(member, limits, counters);
-        return start(bound("join", bind), limits, counters, (peer, source, timeout) -> new JoinSession(context, peer, source, timeout).run(), threads);
-}
+        return start(
+                bound("join", bind),
+                limits,
+                counters,
+                (peer, source, timeout) -> new JoinSession(context, peer, source, timeout).run(),
+                threads);
+    }
 
-/** Opens the setup port of an arbiter, on which clusters exchange a token for a certificate. */
-public static JoinServer start(ArbiterTokens tokens, InetSocketAddress bind, ThreadFactory threads) {
-JoinCounters counters = new JoinCounters();
-return start(bound("setup", bind), JoinLimits.USUAL, counters, (peer, source, timeout) -> counters.add(tokens.serve(peer, timeout)), threads);
-}
+    /** Opens the setup port of an arbiter, on which clusters exchange a token for a certificate. */
+    public static JoinServer start(ArbiterTokens tokens, InetSocketAddress bind, ThreadFactory threads) {
+        JoinCounters counters = new JoinCounters();
+        return start(
+                bound("setup", bind),
+                JoinLimits.USUAL,
+                counters,
+                (peer, source, timeout) -> counters.add(tokens.serve(peer, timeout)),
+                threads);
+    }
 
-private static JoinServer start(ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
-JoinServer server = new JoinServer(socket, limits, counters, handler, threads);
+    private static JoinServer start(
+            ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
+        JoinServer server = new JoinServer(socket, limits, counters, handler, threads);
         boolean done = false;
         try {
             server.timeouts.prestartCoreThread(); // creating a thread later could fail
@@ -132,9 +143,11 @@ JoinServer server = new JoinServer(socket, limits, counters, handler, threads);
     }
 
     /** Returns the numbers of refused and dropped connections by reason, without zeros. */
-public Map<String, Long> refusals() { return counters.refusals(); }
+    public Map<String, Long> refusals() {
+        return counters.refusals();
+    }
 
-private void acceptAll() {
+    private void acceptAll() {
         new ServiceLoop("the join port " + address(), () -> closed).run(() -> take(socket.accept()));
     }
 

@@ -116,7 +116,7 @@ final class JoinSession {
     }
 
     private void converse(JoinConnection connection) throws IOException, Rejection {
-        JoinMessage.Hello hello = connection.receive( JoinMessage.Hello.class);
+        JoinMessage.Hello hello = connection.receive(JoinMessage.Hello.class);
         if (hello.format() != JoinMessage.FORMAT || hello.api() < NodeAddition.API_VERSION - 1)
             throw new Rejection(
                     JoinCounter.REFUSED_VERSION,
@@ -188,7 +188,7 @@ final class JoinSession {
         connection.setAuthenticated();
         timeout.set(context.limits().sessionTimeout());
         connection.setReadTimeout(context.limits().sessionTimeout());
-        var request = connection.receive( JoinMessage.Check.class).request();
+        var request = connection.receive(JoinMessage.Check.class).request();
         PublicKey key = CertificateRequest.key(request.certificateRequest())
                 .orElseThrow(() -> new Rejection(
                         JoinCounter.DROPPED_MALFORMED,
@@ -206,7 +206,7 @@ final class JoinSession {
                 context.count(JoinCounter.REFUSED_CHECKS);
                 return;
             }
-            JoinMessage.Commit commit = connection.receive( JoinMessage.Commit.class);
+            JoinMessage.Commit commit = connection.receive(JoinMessage.Commit.class);
             if (!commit.unusable().isEmpty() && !request.force()) throw unusable(commit.unusable());
         }
         admit(connection, enrolment);
@@ -222,7 +222,7 @@ final class JoinSession {
 
     /** Returns the number of the token that authenticated the joining node; empty for the password. */
     private Optional<String> authenticate(JoinConnection connection) throws IOException, Rejection {
-        JoinMessage.Start start = connection.receive( JoinMessage.Start.class);
+        JoinMessage.Start start = connection.receive(JoinMessage.Start.class);
         if (!ScramAuthenticator.isWellFormed(start)) throw outOfOrder();
         Optional<String> token = ScramAuthenticator.token(start);
         long wait = context.beginAttempt(source, token.isEmpty());
@@ -240,7 +240,7 @@ final class JoinSession {
         context.deleteCredentialsOfRemoved();
         ScramServer proof = context.authenticator().challenge(start, binding);
         connection.send(proof.challenge());
-        Optional<JoinMessage.Accepted> accepted = proof.check(connection.receive( JoinMessage.Proof.class));
+        Optional<JoinMessage.Accepted> accepted = proof.check(connection.receive(JoinMessage.Proof.class));
         if (accepted.isEmpty()) throw badCredential();
         connection.send(accepted.get());
         return token;
@@ -274,7 +274,7 @@ final class JoinSession {
             Arrays.fill(authorityKey, (byte) 0);
         }
         String fingerprint = Fingerprint.of(result.certificate());
-        if (connection.receive( JoinMessage.Finished.class).joined()) {
+        if (connection.receive(JoinMessage.Finished.class).joined()) {
             enrolment.deleteToken();
             context.count(JoinCounter.CONFIRMED);
             LOG.info("a node has joined; its certificate is {}", fingerprint);
@@ -284,6 +284,4 @@ final class JoinSession {
             context.member().admission().withdraw(fingerprint);
         }
     }
-
-    
 }

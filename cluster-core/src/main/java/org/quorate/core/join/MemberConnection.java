@@ -1,7 +1,5 @@
 package org.quorate.core.join;
 
-import org.quorate.core.join.auth.Credential;
-import org.quorate.core.join.auth.ScramClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +12,8 @@ import java.util.function.Predicate;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.join.JoinFailure.Why;
+import org.quorate.core.join.auth.Credential;
+import org.quorate.core.join.auth.ScramClient;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.join.wire.JoinConnection.InvalidMessage;
 import org.quorate.core.join.wire.JoinConnection.Untrusted;
@@ -38,7 +38,9 @@ final class MemberConnection implements AutoCloseable {
 
     /** The address of a member or an arbiter, and the check of its certificate. */
     record Target(String role, String address, int port, Predicate<X509Certificate> accepted) {
-Target(String address, int port, Predicate<X509Certificate> accepted) { this("member", address, port, accepted); }
+        Target(String address, int port, Predicate<X509Certificate> accepted) {
+            this("member", address, port, accepted);
+        }
 
         /** Expects the fingerprint of the member's certificate or key. */
         static Target pinned(String address, int port, String fingerprint) {
@@ -58,10 +60,12 @@ Target(String address, int port, Predicate<X509Certificate> accepted) { this("me
                 .findFirst()
                 .orElseThrow(() -> new JoinFailure(
                         Why.UNREACHABLE,
-                        "cannot resolve the " + target.role() + "'s address " + target.address() + "; use a numeric address"));
+                        "cannot resolve the " + target.role() + "'s address " + target.address()
+                                + "; use a numeric address"));
         MemberConnection opened;
         try {
-            opened = new MemberConnection(peer,
+            opened = new MemberConnection(
+                    peer,
                     times,
                     JoinConnection.connect(
                             new InetSocketAddress(address, target.port()),
@@ -110,8 +114,7 @@ Target(String address, int port, Predicate<X509Certificate> accepted) { this("me
                             + "; install the same software version on both");
         if (!cluster.isEmpty() && !cluster.equals(welcome.cluster()))
             throw new JoinFailure(
-                    Why.WRONG_CLUSTER,
-                    peer + " belongs to the cluster " + welcome.cluster() + ", not to " + cluster);
+                    Why.WRONG_CLUSTER, peer + " belongs to the cluster " + welcome.cluster() + ", not to " + cluster);
     }
 
     /** Accepts large messages from now on, because the member is authenticated. */
@@ -124,20 +127,27 @@ Target(String address, int port, Predicate<X509Certificate> accepted) { this("me
     }
 
     /** Returns the other side for messages: "the member at 10.0.0.1, port 5404". */
-String peer() { return peer; }
+    String peer() {
+        return peer;
+    }
 
-/** Proves that this side knows {@code credential}, and checks that the other side does. */
-void authenticate(Credential credential, SecureRandom random) {
-try (ScramClient proof = new ScramClient(credential, binding(), random)) {
-JoinMessage.Proof answer = proof.answer(ask(proof.start(), JoinMessage.Challenge.class)).orElseThrow(() -> notProved("sent an invalid authentication challenge"));
-if (!proof.isProvedBy(ask(answer, JoinMessage.Accepted.class))) throw notProved("does not know the credential");
-setAuthenticated();
-}
-}
+    /** Proves that this side knows {@code credential}, and checks that the other side does. */
+    void authenticate(Credential credential, SecureRandom random) {
+        try (ScramClient proof = new ScramClient(credential, binding(), random)) {
+            JoinMessage.Proof answer = proof.answer(ask(proof.start(), JoinMessage.Challenge.class))
+                    .orElseThrow(() -> notProved("sent an invalid authentication challenge"));
+            if (!proof.isProvedBy(ask(answer, JoinMessage.Accepted.class)))
+                throw notProved("does not know the credential");
+            setAuthenticated();
+        }
+    }
 
-private JoinFailure notProved(String what) {
-return new JoinFailure(Why.MEMBER_NOT_PROVED, peer + " " + what + "; another machine may be impersonating it, so no information about this node was sent");
-}
+    private JoinFailure notProved(String what) {
+        return new JoinFailure(
+                Why.MEMBER_NOT_PROVED,
+                peer + " " + what
+                        + "; another machine may be impersonating it, so no information about this node was sent");
+    }
 
     /** Returns SHA-256 of the member's certificate. */
     byte[] binding() {
@@ -158,15 +168,10 @@ return new JoinFailure(Why.MEMBER_NOT_PROVED, peer + " " + what + "; another mac
             if (answer instanceof JoinMessage.Refused refused) throw failure(refused);
             throw new JoinFailure(Why.MALFORMED, peer + " sent an unexpected answer");
         } catch (InvalidMessage wrong) {
-            throw new JoinFailure(
-                    Why.MALFORMED,
-                    peer + " sent an invalid message: " + wrong.getMessage(),
-                    wrong);
+            throw new JoinFailure(Why.MALFORMED, peer + " sent an invalid message: " + wrong.getMessage(), wrong);
         } catch (IOException broken) {
             throw new JoinFailure(
-                    Why.UNREACHABLE,
-                    "lost the connection to " + peer + " (" + reason(broken) + "); try again",
-                    broken);
+                    Why.UNREACHABLE, "lost the connection to " + peer + " (" + reason(broken) + "); try again", broken);
         }
     }
 

@@ -1,12 +1,12 @@
 package org.quorate.core.node;
 
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.quorate.Arbiter;
 import org.quorate.ClusterException;
-import java.net.InetSocketAddress;
-import java.util.Optional;
-import org.quorate.core.system.OwnThread;
-import java.nio.file.Path;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.system.OwnThread;
 
 /** Collects the settings of an arbiter. */
 final class ArbiterBuilder implements Arbiter.Builder {
@@ -16,32 +16,50 @@ final class ArbiterBuilder implements Arbiter.Builder {
     private int setupPort = Arbiter.DEFAULT_SETUP_PORT;
     private boolean requiresTls = true;
 
-@Override
-public ArbiterBuilder dataDir(Path directory) { dataDir = Optional.of(directory.toAbsolutePath()); return this; }
+    @Override
+    public ArbiterBuilder dataDir(Path directory) {
+        dataDir = Optional.of(directory.toAbsolutePath());
+        return this;
+    }
 
-@Override
-public ArbiterBuilder address(String local) { address = Optional.of(local); return this; }
+    @Override
+    public ArbiterBuilder address(String local) {
+        address = Optional.of(local);
+        return this;
+    }
 
-@Override
-public ArbiterBuilder port(int number) { port = checked(number); return this; }
+    @Override
+    public ArbiterBuilder port(int number) {
+        port = checked(number);
+        return this;
+    }
 
-@Override
-public ArbiterBuilder setupPort(int number) { setupPort = checked(number); return this; }
+    @Override
+    public ArbiterBuilder setupPort(int number) {
+        setupPort = checked(number);
+        return this;
+    }
 
-@Override
-public ArbiterBuilder allowPlaintext() { requiresTls = false; return this; }
+    @Override
+    public ArbiterBuilder allowPlaintext() {
+        requiresTls = false;
+        return this;
+    }
 
     @Override
     public Arbiter start() {
-        Path directory = dataDir.orElseThrow(() -> new IllegalStateException("an arbiter needs a data directory; call dataDir"));
-        return OwnThread.run("arbiter-start", () -> RunningArbiter.start(directory, local(port), local(setupPort), requiresTls));
+        Path directory =
+                dataDir.orElseThrow(() -> new IllegalStateException("an arbiter needs a data directory; call dataDir"));
+        return OwnThread.run(
+                "arbiter-start", () -> RunningArbiter.start(directory, local(port), local(setupPort), requiresTls));
     }
 
     private InetSocketAddress local(int number) {
         if (address.isEmpty()) return new InetSocketAddress(number);
         InetSocketAddress local = new InetSocketAddress(address.get(), number);
         if (local.isUnresolved())
-            throw new ClusterException(Code.ADDRESS_NOT_LOCAL, "cannot resolve " + address.get() + "; use an address of this host");
+            throw new ClusterException(
+                    Code.ADDRESS_NOT_LOCAL, "cannot resolve " + address.get() + "; use an address of this host");
         return local;
     }
 

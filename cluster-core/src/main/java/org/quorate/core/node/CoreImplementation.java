@@ -1,10 +1,10 @@
 package org.quorate.core.node;
 
-import org.quorate.Arbiter;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
+import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
@@ -26,9 +26,11 @@ public final class CoreImplementation implements Implementation {
     }
 
     @Override
-public Arbiter.Builder arbiterBuilder() { return new ArbiterBuilder(); }
+    public Arbiter.Builder arbiterBuilder() {
+        return new ArbiterBuilder();
+    }
 
-@Override
+    @Override
     public String encode(JoinInfo info) {
         return JoinInfoJson.encode(info);
     }

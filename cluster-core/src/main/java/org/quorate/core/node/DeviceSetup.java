@@ -1,21 +1,22 @@
 package org.quorate.core.node;
 
-import org.quorate.core.join.ArbiterClient;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
 import org.quorate.ClusterManager;
-import java.util.concurrent.CompletableFuture;
-import org.quorate.core.config.ConfEdit;
-import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.files.DeviceCertificates;
-import java.util.List;
-import java.util.Optional;
-import org.quorate.core.system.OwnThread;
 import org.quorate.QuorumDeviceConfig;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.Registration;
-import java.util.concurrent.TimeUnit;
+import org.quorate.core.config.ConfEdit;
+import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.files.DeviceCertificates;
+import org.quorate.core.join.ArbiterClient;
+import org.quorate.core.system.OwnThread;
+
 /** Sets a quorum device up: gets the cluster's certificate, changes the configuration, and waits for the first vote. */
 final class DeviceSetup {
     private final ClusterManager node;
@@ -25,7 +26,9 @@ final class DeviceSetup {
     private final long deadlineNanos;
 
     DeviceSetup(ClusterManager node, MemberServices services, QuorumDeviceConfig device, ChangeOptions options) {
-        if (device.usesTls() && device.token().isEmpty() && device.certificates().isEmpty())
+        if (device.usesTls()
+                && device.token().isEmpty()
+                && device.certificates().isEmpty())
             throw new IllegalArgumentException("the quorum device needs a token, certificates, or withoutTls");
         this.node = node;
         this.services = services;
@@ -41,7 +44,9 @@ final class DeviceSetup {
     }
 
     private Optional<DeviceCertificates> certificates() {
-        String cluster = CorosyncConf.parse(services.changes().storedText(), "corosync.conf").toClusterConfig().clusterName();
+        String cluster = CorosyncConf.parse(services.changes().storedText(), "corosync.conf")
+                .toClusterConfig()
+                .clusterName();
         return device.token()
                 .map(token -> ArbiterClient.request(device.host(), device.setupPort(), token, cluster, services.host()))
                 .or(() -> device.certificates().map(DeviceCertificates::read).map(read -> read.checkedFor(cluster)));
@@ -50,18 +55,24 @@ final class DeviceSetup {
     private CompletableFuture<ChangeReport> awaitVote(ChangeReport report) {
         CompletableFuture<Boolean> voted = new CompletableFuture<>();
         Registration listener = node.onQuorumChange(quorum -> {
-            if (quorum.device().filter(it -> it.vote() == QuorumDeviceStatus.Vote.GRANTED).isPresent()) voted.complete(true);
+            if (quorum.device()
+                    .filter(it -> it.vote() == QuorumDeviceStatus.Vote.GRANTED)
+                    .isPresent()) voted.complete(true);
         });
-        return voted.completeOnTimeout(false, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS).thenApplyAsync(hasVoted -> {
-            listener.close();
-            return hasVoted ? report : withoutVote(report);
-        }, task -> OwnThread.newThread("cluster-admin", task).start());
+        return voted.completeOnTimeout(false, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .thenApplyAsync(
+                        hasVoted -> {
+                            listener.close();
+                            return hasVoted ? report : withoutVote(report);
+                        },
+                        task -> OwnThread.newThread("cluster-admin", task).start());
     }
 
     private ChangeReport withoutVote(ChangeReport report) {
         List<String> warnings = new ArrayList<>(report.warnings());
         warnings.add("the quorum device does not vote yet: "
                 + node.quorum().device().map(QuorumDeviceStatus::message).orElse("this node has not reloaded"));
-        return new ChangeReport(report.change(), report.configVersion(), warnings, report.problems(), report.before(), report.after());
+        return new ChangeReport(
+                report.change(), report.configVersion(), warnings, report.problems(), report.before(), report.after());
     }
 }

@@ -34,10 +34,9 @@ final class JoinClients {
         boolean arranged = "1".equals(config.quorumOptions().get("two_node"))
                 || config.quorumOptions().keySet().stream().anyMatch(key -> key.startsWith("device."));
         if (!two || arranged) return Optional.empty();
-        return Optional.of(
-                "this cluster has two nodes and is quorate only while both run; add a third node or a quorum"
- + " device (setQuorumDevice, 'quorate qdevice setup'), so that any one can"
-                        + " fail. Two-node mode (setTwoNode, 'quorate set two-node on') lets one node continue alone, but"
-                        + " after a network split both do");
+        return Optional.of("this cluster has two nodes and is quorate only while both run; add a third node or a quorum"
+                + " device (setQuorumDevice, 'quorate qdevice setup'), so that any one can"
+                + " fail. Two-node mode (setTwoNode, 'quorate set two-node on') lets one node continue alone, but"
+                + " after a network split both do");
     }
 }

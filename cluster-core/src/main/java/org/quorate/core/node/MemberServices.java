@@ -150,9 +150,11 @@ final class MemberServices implements AutoCloseable {
         return end;
     }
 
-    LocalHost host() { return environment.host(); }
+    LocalHost host() {
+        return environment.host();
+    }
 
-ChangeService changes() {
+    ChangeService changes() {
         return changes;
     }
 
@@ -192,7 +194,7 @@ ChangeService changes() {
     }
 
     /** Closes each service that exists, even if an earlier one fails. */
-static void closeAll(@Nullable AutoCloseable... services) {
+    static void closeAll(@Nullable AutoCloseable... services) {
         for (AutoCloseable each : services) {
             try {
                 if (each != null) each.close();

@@ -1,6 +1,5 @@
 package org.quorate.core.node;
 
-import org.quorate.QuorumDeviceConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -16,6 +15,7 @@ import org.quorate.ClusterAdmin;
 import org.quorate.ConfigComparison;
 import org.quorate.CryptoConfig;
 import org.quorate.JoinInfo;
+import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.runtime.EmbeddedClusterManager;
@@ -148,14 +148,16 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
-public CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device) {
-return future(() -> new DeviceSetup(node, services.get(), device, options).run());
-}
+    public CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device) {
+        return future(() -> new DeviceSetup(node, services.get(), device, options).run());
+    }
 
-@Override
-public CompletableFuture<ChangeReport> removeQuorumDevice() { return change(new ConfEdit.RemoveDevice()); }
+    @Override
+    public CompletableFuture<ChangeReport> removeQuorumDevice() {
+        return change(new ConfEdit.RemoveDevice());
+    }
 
-@Override
+    @Override
     public CompletableFuture<ChangeReport> rotateKey() {
         return change(new ConfEdit.RotateKey());
     }

@@ -1,6 +1,5 @@
 package org.quorate.core.node;
 
-import org.quorate.Heuristics;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
+import org.quorate.Heuristics;
 import org.quorate.JoinInfo;
 import org.quorate.JoinRequest;
 import org.quorate.Link;
@@ -170,11 +170,11 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder heuristics(Heuristics check) {
- this.heuristics = check;
- return this;
- }
+        this.heuristics = check;
+        return this;
+    }
 
- @Override
+    @Override
     public NodeBuilder transport(LinkTransport instance) {
         this.transport = instance;
         return this;
@@ -226,7 +226,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (callbackExecutor != null) settings.callbackExecutor(callbackExecutor);
         if (transport != null) settings.transport(transport);
         if (quorumProvider != null) settings.quorumProvider(quorumProvider);
- if (heuristics != null) settings.heuristics(heuristics);
+        if (heuristics != null) settings.heuristics(heuristics);
         EmbeddedClusterManager node = settings.build(complete -> EmbeddedClusterManager.of(complete, clock));
         node.administer(new FixedAdministration(node));
         LeaseService.attach(node, settings.self(), settings.dataDir(), clock, leases);
@@ -289,7 +289,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 Map.copyOf(attributes),
                 Optional.ofNullable(callbackExecutor),
                 Optional.ofNullable(transport),
-                Optional.ofNullable(quorumProvider), Optional.ofNullable(heuristics),
+                Optional.ofNullable(quorumProvider),
+                Optional.ofNullable(heuristics),
                 leases,
                 host,
                 clock);

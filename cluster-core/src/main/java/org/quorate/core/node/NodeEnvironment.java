@@ -1,6 +1,5 @@
 package org.quorate.core.node;
 
-import org.quorate.Heuristics;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -11,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.Heuristics;
 import org.quorate.JoinRequest;
 import org.quorate.Link;
 import org.quorate.NodeConfig;
@@ -52,7 +52,8 @@ record NodeEnvironment(
         Map<String, String> attributes,
         Optional<Executor> callbackExecutor,
         Optional<LinkTransport> transport,
-        Optional<QuorumProvider> quorumProvider, Optional<Heuristics> heuristics,
+        Optional<QuorumProvider> quorumProvider,
+        Optional<Heuristics> heuristics,
         LeaseSettings leases,
         LocalHost host,
         Clock clock) {
@@ -83,7 +84,7 @@ record NodeEnvironment(
         callbackExecutor.ifPresent(settings::callbackExecutor);
         transport.ifPresent(settings::transport);
         quorumProvider.ifPresent(settings::quorumProvider);
- heuristics.ifPresent(settings::heuristics);
+        heuristics.ifPresent(settings::heuristics);
         return settings;
     }
 

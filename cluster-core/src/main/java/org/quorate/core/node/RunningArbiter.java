@@ -1,33 +1,33 @@
 package org.quorate.core.node;
 
-import org.quorate.Arbiter;
-import org.quorate.ArbiterStatus;
-import org.quorate.spi.ArbiterProvider;
-import org.quorate.core.pki.ArbiterAuthority;
-import org.quorate.core.files.ArbiterDirectory;
-import org.quorate.core.join.ArbiterTokens;
-import org.quorate.core.pki.CertificateRequest;
-import java.time.Clock;
-import org.quorate.ClusterException;
-import java.util.concurrent.CompletableFuture;
-import org.quorate.core.files.DirectoryLock;
-import org.quorate.core.files.Disk;
-import org.quorate.core.files.DurableFiles;
-import java.time.Duration;
-import org.quorate.core.files.HostDisk;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import org.quorate.core.join.JoinServer;
-import java.util.Map;
-import java.util.Optional;
-import org.quorate.core.system.OwnThread;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import org.quorate.internal.Services;
-import java.util.TreeMap;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.quorate.Arbiter;
+import org.quorate.ArbiterStatus;
+import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.files.ArbiterDirectory;
+import org.quorate.core.files.DirectoryLock;
+import org.quorate.core.files.Disk;
+import org.quorate.core.files.DurableFiles;
+import org.quorate.core.files.HostDisk;
+import org.quorate.core.join.ArbiterTokens;
+import org.quorate.core.join.JoinServer;
+import org.quorate.core.pki.ArbiterAuthority;
+import org.quorate.core.pki.CertificateRequest;
+import org.quorate.core.system.OwnThread;
+import org.quorate.internal.Services;
+import org.quorate.spi.ArbiterProvider;
 
 /** An arbiter in its data directory: the authority, the setup port, and the provider's server for votes. */
 final class RunningArbiter implements Arbiter {
@@ -39,7 +39,12 @@ final class RunningArbiter implements Arbiter {
     private final int port;
     private boolean isClosed;
 
-    private RunningArbiter(DirectoryLock lock, ArbiterAuthority authority, ArbiterTokens tokens, ArbiterProvider.Server votes, JoinServer setup) {
+    private RunningArbiter(
+            DirectoryLock lock,
+            ArbiterAuthority authority,
+            ArbiterTokens tokens,
+            ArbiterProvider.Server votes,
+            JoinServer setup) {
         this.lock = lock;
         this.authority = authority;
         this.tokens = tokens;
@@ -50,8 +55,10 @@ final class RunningArbiter implements Arbiter {
 
     /** Opens the directory and both ports, or none of them. Blocks. */
     static Arbiter start(Path directory, InetSocketAddress forVotes, InetSocketAddress forSetup, boolean requiresTls) {
-        ArbiterProvider provider = Services.load(ArbiterProvider.class).stream().findFirst()
-                .orElseThrow(() -> new ClusterException(Code.PROVIDER_MISSING,
+        ArbiterProvider provider = Services.load(ArbiterProvider.class).stream()
+                .findFirst()
+                .orElseThrow(() -> new ClusterException(
+                        Code.PROVIDER_MISSING,
                         "Arbiter has no implementation on the class path or module path; add cluster-quorum"));
         SecureRandom random = new SecureRandom();
         DirectoryLock lock = null;
@@ -70,18 +77,25 @@ final class RunningArbiter implements Arbiter {
             started = new RunningArbiter(lock, authority, tokens, votes, setup);
             return started;
         } catch (IOException failed) {
-            throw new ClusterException(Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + directory + " cannot be used (" + failed + "); check its files and permissions", failed);
+            throw new ClusterException(
+                    Code.DATA_DIR_UNUSABLE,
+                    "the data directory " + directory + " cannot be used (" + failed
+                            + "); check its files and permissions",
+                    failed);
         } finally {
             if (started == null) MemberServices.closeAll(setup, votes, lock);
         }
     }
 
     @Override
-    public int port() { return port; }
+    public int port() {
+        return port;
+    }
 
     @Override
-    public int setupPort() { return setup.address().getPort(); }
+    public int setupPort() {
+        return setup.address().getPort();
+    }
 
     @Override
     public ArbiterStatus status() {
@@ -93,7 +107,9 @@ final class RunningArbiter implements Arbiter {
 
     @Override
     public CompletableFuture<String> createToken(String cluster, Duration validity) {
-        return CompletableFuture.supplyAsync(() -> token(cluster, validity), task -> OwnThread.newThread("arbiter-token", task).start());
+        return CompletableFuture.supplyAsync(
+                () -> token(cluster, validity),
+                task -> OwnThread.newThread("arbiter-token", task).start());
     }
 
     private synchronized String token(String cluster, Duration validity) {
@@ -103,8 +119,11 @@ final class RunningArbiter implements Arbiter {
 
     @Override
     public X509Certificate sign(String cluster, byte[] request) {
-        PublicKey key = CertificateRequest.deviceKey(request).orElseThrow(() -> new ClusterException(Code.REFUSED,
-                "the certificate request is invalid; use PKCS#10 in DER, with P-256 or RSA of at least 2048 bits"));
+        PublicKey key = CertificateRequest.deviceKey(request)
+                .orElseThrow(
+                        () -> new ClusterException(
+                                Code.REFUSED,
+                                "the certificate request is invalid; use PKCS#10 in DER, with P-256 or RSA of at least 2048 bits"));
         return authority.issue(key, cluster);
     }
 

@@ -1,25 +1,25 @@
 package org.quorate.core.pki;
 
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.cert.CertIOException;
-import org.quorate.ClusterException;
-import java.time.Duration;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import java.security.GeneralSecurityException;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyStore;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import javax.net.ssl.KeyManager;
-import java.security.KeyPair;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import java.security.PublicKey;
 import javax.net.ssl.SSLContext;
-import java.security.SecureRandom;
-import org.bouncycastle.asn1.x500.X500Name;
-import java.security.cert.X509Certificate;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
 import javax.net.ssl.TrustManagerFactory;
-import java.security.KeyStore;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.CertIOException;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
 /**
@@ -41,12 +41,14 @@ public final class ArbiterAuthority {
         this.authority = authority;
         this.random = random;
         KeyPair pair = CertificateAuthority.newKey(random);
-        this.server = new Identity(issue(pair.getPublic(), SERVER_NAME, KeyPurposeId.id_kp_serverAuth), pair.getPrivate());
+        this.server =
+                new Identity(issue(pair.getPublic(), SERVER_NAME, KeyPurposeId.id_kp_serverAuth), pair.getPrivate());
     }
 
     /** Creates the key and certificate of a new authority. */
     public static CertificateAuthority newRoot(Instant now, SecureRandom random) {
-        X500Name name = CertificateAuthority.name("Quorate", CertificateAuthority.uuid(random).toString(), "Arbiter CA");
+        X500Name name = CertificateAuthority.name(
+                "Quorate", CertificateAuthority.uuid(random).toString(), "Arbiter CA");
         return CertificateAuthority.create(name, now, LIFE, random);
     }
 
@@ -78,7 +80,8 @@ public final class ArbiterAuthority {
     /** Returns {@code cluster}. Refuses wildcards and the arbiter's own name, but not the longer names of Corosync. */
     public static String checkedName(String cluster) {
         if (cluster.matches("[\\w.-]{1,64}")) return cluster;
-        throw new ClusterException(Code.NAME_INVALID,
+        throw new ClusterException(
+                Code.NAME_INVALID,
                 "'" + cluster + "' is not a cluster name; use 1 to 64 letters, digits, dots, hyphens and underscores");
     }
 
@@ -92,7 +95,11 @@ public final class ArbiterAuthority {
         try {
             X509v3CertificateBuilder builder = CertificateAuthority.builder(
                     X500Name.getInstance(root.getSubjectX500Principal().getEncoded()),
-                    new X500Name("CN=" + name), key, root.getNotBefore().toInstant(), root.getNotAfter().toInstant(), random);
+                    new X500Name("CN=" + name),
+                    key,
+                    root.getNotBefore().toInstant(),
+                    root.getNotAfter().toInstant(),
+                    random);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
             return CertificateAuthority.signed(builder, authority.key());

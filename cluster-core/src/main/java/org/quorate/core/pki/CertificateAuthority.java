@@ -67,10 +67,10 @@ public final class CertificateAuthority {
     /** Creates the authority of a cluster. */
     public static CertificateAuthority create(String clusterName, Instant now, SecureRandom random) {
         return create(name("Quorate cluster CA", uuid(random).toString(), clusterName), now, CA_LIFE, random);
-}
+    }
 
-static CertificateAuthority create(X500Name name, Instant now, Duration life, SecureRandom random) {
-KeyPair pair = newKey(random);
+    static CertificateAuthority create(X500Name name, Instant now, Duration life, SecureRandom random) {
+        KeyPair pair = newKey(random);
         X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), now, now.plus(life), random);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
@@ -183,8 +183,7 @@ KeyPair pair = newKey(random);
                 issuer, serial, Date.from(second.minus(BEGINS_AGO)), Date.from(last), subject, key);
     }
 
-    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key)
-            throws GeneralSecurityException {
+    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key) throws GeneralSecurityException {
         try {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));

@@ -1,12 +1,12 @@
 package org.quorate.core.pki;
 
-import java.security.interfaces.RSAPublicKey;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.PublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -29,7 +29,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 public final class CertificateRequest {
     private static final int MIN_RSA_BITS = 2048;
 
-private CertificateRequest() {}
+    private CertificateRequest() {}
 
     /** Returns a request in DER and Base64. */
     public static String of(KeyPair pair) {
@@ -45,19 +45,21 @@ private CertificateRequest() {}
     }
 
     /** Returns the key if the request is valid, signed with the private key, and uses P-256. */
-public static Optional<PublicKey> key(String base64) {
-return key(base64, false);
-}
+    public static Optional<PublicKey> key(String base64) {
+        return key(base64, false);
+    }
 
-private static Optional<PublicKey> key(String base64, boolean allowsRsa) {
-try {
-PKCS10CertificationRequest request = new PKCS10CertificationRequest(Base64.getDecoder().decode(base64));
-SubjectPublicKeyInfo info = request.getSubjectPublicKeyInfo();
-boolean isP256 = info.getAlgorithm().getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)
- && SECObjectIdentifiers.secp256r1.equals(info.getAlgorithm().getParameters());
-if (!isP256 && !allowsRsa) return Optional.empty();
-PublicKey key = KeyFactory.getInstance(isP256 ? "EC" : "RSA").generatePublic(new X509EncodedKeySpec(info.getEncoded()));
-if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) return Optional.empty();
+    private static Optional<PublicKey> key(String base64, boolean allowsRsa) {
+        try {
+            PKCS10CertificationRequest request =
+                    new PKCS10CertificationRequest(Base64.getDecoder().decode(base64));
+            SubjectPublicKeyInfo info = request.getSubjectPublicKeyInfo();
+            boolean isP256 = info.getAlgorithm().getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)
+                    && SECObjectIdentifiers.secp256r1.equals(info.getAlgorithm().getParameters());
+            if (!isP256 && !allowsRsa) return Optional.empty();
+            PublicKey key = KeyFactory.getInstance(isP256 ? "EC" : "RSA")
+                    .generatePublic(new X509EncodedKeySpec(info.getEncoded()));
+            if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) return Optional.empty();
             boolean signed = request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key));
             return signed ? Optional.of(key) : Optional.empty();
         } catch (IOException
@@ -80,8 +82,8 @@ if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BI
         }
     }
 
-/** Like {@link #key(String)} for a request in DER, which may also have an RSA key, as Corosync's tools create it. */
-public static Optional<PublicKey> deviceKey(byte[] der) {
-return key(Base64.getEncoder().encodeToString(der), true);
-}
+    /** Like {@link #key(String)} for a request in DER, which may also have an RSA key, as Corosync's tools create it. */
+    public static Optional<PublicKey> deviceKey(byte[] der) {
+        return key(Base64.getEncoder().encodeToString(der), true);
+    }
 }

@@ -61,11 +61,11 @@ public final class Pem {
     }
 
     public static PrivateKey key(byte[] text) throws GeneralSecurityException {
-return key(text, "EC");
-}
+        return key(text, "EC");
+    }
 
-/** Reads a key of {@code algorithm}, EC or RSA. */
-public static PrivateKey key(byte[] text, String algorithm) throws GeneralSecurityException {
+    /** Reads a key of {@code algorithm}, EC or RSA. */
+    public static PrivateKey key(byte[] text, String algorithm) throws GeneralSecurityException {
         Matcher pem = KEY.matcher(new String(text, StandardCharsets.US_ASCII));
         if (!pem.matches()) throw new InvalidKeySpecException("not a private key in PEM");
         try {
@@ -76,7 +76,8 @@ public static PrivateKey key(byte[] text, String algorithm) throws GeneralSecuri
                 Arrays.fill(der, (byte) 0);
             }
         } catch (IllegalArgumentException | InvalidKeySpecException damaged) {
-            throw new InvalidKeySpecException("not an " + algorithm + " key"); // the cause could reveal parts of the key
+            throw new InvalidKeySpecException(
+                    "not an " + algorithm + " key"); // the cause could reveal parts of the key
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.quorate.core.reconfig;
 
-import org.quorate.core.files.DeviceCertificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ClusterBackup;
 import org.quorate.core.files.ClusterFiles;
 import org.quorate.core.files.ConfFile;
+import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.NodeDirectory;
@@ -226,11 +226,18 @@ public final class ChangeFiles {
 
     /** Returns the revision of a roster; 0 if it does not belong to {@code text}. */
     private static long revision(String roster, String text) {
-        return parsed(roster).filter(read -> read.digest().equals(Digests.of(text))).map(Roster::revision).orElse(0L);
-}
+        return parsed(roster)
+                .filter(read -> read.digest().equals(Digests.of(text)))
+                .map(Roster::revision)
+                .orElse(0L);
+    }
 
-private static Optional<Roster> parsed(String roster) {
-try { return Optional.of(Roster.parse(roster.getBytes(StandardCharsets.UTF_8))); } catch (Malformed none) { return Optional.empty(); }
+    private static Optional<Roster> parsed(String roster) {
+        try {
+            return Optional.of(Roster.parse(roster.getBytes(StandardCharsets.UTF_8)));
+        } catch (Malformed none) {
+            return Optional.empty();
+        }
     }
 
     private Path confFile() {
@@ -238,30 +245,33 @@ try { return Optional.of(Roster.parse(roster.getBytes(StandardCharsets.UTF_8)));
     }
 
     private void place(Stored here, String text, String roster) throws IOException {
-Optional<SealedDevice> device = parsed(roster).flatMap(Roster::device);
-if (device.isPresent()) placeDevice(device.get());
-else if (here.roster().device().isPresent()) DeviceCertificates.delete(folder.resolve(NodeFiles.DEVICE), files);
+        Optional<SealedDevice> device = parsed(roster).flatMap(Roster::device);
+        if (device.isPresent()) placeDevice(device.get());
+        else if (here.roster().device().isPresent()) DeviceCertificates.delete(folder.resolve(NodeFiles.DEVICE), files);
         if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes(confFile()))) clusterFiles.writeConf(text);
         files.replace(folder.resolve(ROSTER), roster.getBytes(StandardCharsets.UTF_8), PUBLIC);
     }
 
     private void placeDevice(SealedDevice sealed) throws IOException {
-Optional<DeviceCertificates> device = device(sealed);
-if (device.isPresent()) device.get().write(folder.resolve(NodeFiles.DEVICE), files);
-}
+        Optional<DeviceCertificates> device = device(sealed);
+        if (device.isPresent()) device.get().write(folder.resolve(NodeFiles.DEVICE), files);
+    }
 
-/** Decrypts the certificates for the quorum device; empty if this node cannot, which must not block other changes. */
-Optional<DeviceCertificates> device(SealedDevice sealed) {
-try {
-return Optional.of(sealed.open(NodeDirectory.at(folder).identity()));
-} catch (ClusterException unreadable) {
-LOG.warn("{}: cannot read the key for the quorum device ({}); if the directory qdevice is missing here, copy it"
- + " from another node", folder, unreadable.getMessage());
-return Optional.empty();
-}
-}
+    /** Decrypts the certificates for the quorum device; empty if this node cannot, which must not block other changes. */
+    Optional<DeviceCertificates> device(SealedDevice sealed) {
+        try {
+            return Optional.of(sealed.open(NodeDirectory.at(folder).identity()));
+        } catch (ClusterException unreadable) {
+            LOG.warn(
+                    "{}: cannot read the key for the quorum device ({}); if the directory qdevice is missing here, copy it"
+                            + " from another node",
+                    folder,
+                    unreadable.getMessage());
+            return Optional.empty();
+        }
+    }
 
-private void placeKey(SealedKey sealed) throws IOException {
+    private void placeKey(SealedKey sealed) throws IOException {
         CorosyncConf present = ConfFile.read(confFile());
         Path place = clusterFiles.keyFile(present);
         byte[] former = Files.exists(place) ? bytes(place) : new byte[0];

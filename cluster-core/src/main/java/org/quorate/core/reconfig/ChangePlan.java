@@ -1,6 +1,5 @@
 package org.quorate.core.reconfig;
 
-import org.quorate.core.files.DeviceCertificates;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -21,6 +20,7 @@ import org.quorate.core.config.EditedConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.ClusterFiles;
+import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.ChangeFiles.Stored;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
@@ -53,15 +53,21 @@ final class ChangePlan {
      * @param node that the edit removes, or that has arrived
      * @param device the certificates for a new quorum device
      */
-    record Wish(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node, Optional<DeviceCertificates> device) {
+    record Wish(
+            Optional<ConfEdit> edit,
+            Purpose purpose,
+            String certificate,
+            int votes,
+            OptionalInt node,
+            Optional<DeviceCertificates> device) {
         /** Publishes this node's certificate. */
         static final Wish CERTIFICATE = new Wish(Optional.empty(), Purpose.CHANGE, "", 0, OptionalInt.empty());
 
         Wish(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node) {
-this(edit, purpose, certificate, votes, node, Optional.empty());
-}
+            this(edit, purpose, certificate, votes, node, Optional.empty());
+        }
 
-static Wish of(ConfEdit edit) {
+        static Wish of(ConfEdit edit) {
             return new Wish(Optional.of(edit), Purpose.CHANGE, "", 0, OptionalInt.empty());
         }
 
@@ -78,15 +84,16 @@ static Wish of(ConfEdit edit) {
         }
 
         Wish with(Optional<DeviceCertificates> certificates) {
-return new Wish(edit, purpose, certificate, votes, node, certificates);
-}
+            return new Wish(edit, purpose, certificate, votes, node, certificates);
+        }
 
-/** Whether a quorum device is added or removed. */
-boolean changesDevice() {
-return edit.filter(it -> it instanceof ConfEdit.AddDevice || it instanceof ConfEdit.RemoveDevice).isPresent();
-}
+        /** Whether a quorum device is added or removed. */
+        boolean changesDevice() {
+            return edit.filter(it -> it instanceof ConfEdit.AddDevice || it instanceof ConfEdit.RemoveDevice)
+                    .isPresent();
+        }
 
-boolean isUndo() {
+        boolean isUndo() {
             return purpose == Purpose.UNDO;
         }
     }
@@ -118,7 +125,7 @@ boolean isUndo() {
             Optional<Wish> undo) {}
 
     private final ChangeFiles files;
-private final Stored stored;
+    private final Stored stored;
     private final ClusterConfig before;
     private final int self;
     private final Optional<String> ownCertificate;
@@ -128,7 +135,7 @@ private final Stored stored;
     private final List<Objection> objections = new ArrayList<>();
 
     ChangePlan(Stored stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
-this.files = files;
+        this.files = files;
         this.stored = stored;
         this.before = stored.conf().toClusterConfig();
         this.self = self;
@@ -265,30 +272,36 @@ this.files = files;
         if (edit instanceof ConfEdit.Votes votes) roster = roster.arrived(idOf(after, votes.node()));
         if (wish.purpose() == Purpose.ADMIT) roster = admitted(roster, after, wish);
         return withDevice(roster.next(after, text), after, wish);
-}
+    }
 
-/** Seals the key for the quorum device for the nodes of {@code roster}, so that new nodes can read it, too. */
-private Roster withDevice(Roster roster, ClusterConfig after, Wish wish) {
-if (!DeviceChecks.hasDevice(after)) return roster.withDevice(Optional.empty());
-Optional<DeviceCertificates> device = wish.changesDevice() ? wish.device() : roster.device().flatMap(files::device);
-if (device.isEmpty()) return roster;
-if (roster.nodes().isEmpty()) {
-object(Kind.NO_CERTIFICATE, "no node has a certificate, so the key for the quorum device cannot be distributed;"
- + " run 'quorate updatecerts' first");
-return roster;
-}
-List<String> without = withoutCertificate(after, roster);
-if (wish.changesDevice() && !without.isEmpty())
-warnings.add("the key for the quorum device does not reach " + String.join(", ", without)
- + ", which have no certificate that the cluster knows; set it up there by hand");
-if (!roster.revoked().equals(stored.roster().revoked()))
-warnings.add("the former node still has the key for the quorum device; erase its data directory");
-return roster.withDevice(Optional.of(SealedDevice.of(device.get(), roster.certificates(), random)));
-}
+    /** Seals the key for the quorum device for the nodes of {@code roster}, so that new nodes can read it, too. */
+    private Roster withDevice(Roster roster, ClusterConfig after, Wish wish) {
+        if (!DeviceChecks.hasDevice(after)) return roster.withDevice(Optional.empty());
+        Optional<DeviceCertificates> device =
+                wish.changesDevice() ? wish.device() : roster.device().flatMap(files::device);
+        if (device.isEmpty()) return roster;
+        if (roster.nodes().isEmpty()) {
+            object(
+                    Kind.NO_CERTIFICATE,
+                    "no node has a certificate, so the key for the quorum device cannot be distributed;"
+                            + " run 'quorate updatecerts' first");
+            return roster;
+        }
+        List<String> without = withoutCertificate(after, roster);
+        if (wish.changesDevice() && !without.isEmpty())
+            warnings.add("the key for the quorum device does not reach " + String.join(", ", without)
+                    + ", which have no certificate that the cluster knows; set it up there by hand");
+        if (!roster.revoked().equals(stored.roster().revoked()))
+            warnings.add("the former node still has the key for the quorum device; erase its data directory");
+        return roster.withDevice(Optional.of(SealedDevice.of(device.get(), roster.certificates(), random)));
+    }
 
-private static List<String> withoutCertificate(ClusterConfig config, Roster roster) {
-return config.nodes().stream().filter(node -> !roster.nodes().containsKey(node.id().value())).map(NodeConfig::displayName).toList();
-}
+    private static List<String> withoutCertificate(ClusterConfig config, Roster roster) {
+        return config.nodes().stream()
+                .filter(node -> !roster.nodes().containsKey(node.id().value()))
+                .map(NodeConfig::displayName)
+                .toList();
+    }
 
     private static int idOf(ClusterConfig config, String nameOrId) {
         return config.nodes().stream()
@@ -316,7 +329,7 @@ return config.nodes().stream().filter(node -> !roster.nodes().containsKey(node.i
         byte[] key = new byte[ClusterFiles.KEY_BYTES];
         try {
             random.nextBytes(key);
-            
+
             return new SealedKey(
                     Digests.ofKey(key),
                     Base64.getEncoder().encodeToString(KeyEnvelope.seal(key, roster.certificates(), random)));

@@ -1,7 +1,5 @@
 package org.quorate.core.reconfig;
 
-import org.quorate.core.files.DeviceCertificates;
-import java.util.function.Supplier;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -23,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ChangeOptions;
@@ -34,6 +33,7 @@ import org.quorate.NodeConfig;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
+import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.ChangePlan.Purpose;
@@ -247,16 +247,17 @@ public final class ChangeService implements AutoCloseable {
      *
      * @param certificates may use up a token, so it is called only after all members have agreed, and not in a dry run
      */
-public CompletableFuture<ChangeReport> addDevice(ConfEdit.AddDevice edit, Supplier<Optional<DeviceCertificates>> certificates, ChangeOptions options) {
-Wish wish = Wish.of(edit);
-if (options.isDryRun()) return make(wish, options);
-return submit(options, rest -> {
-new ConfigChange(context, wish, rest.onProgress(step -> {})).rehearse();
-return new ConfigChange(context, wish.with(certificates.get()), rest).run();
-});
-}
+    public CompletableFuture<ChangeReport> addDevice(
+            ConfEdit.AddDevice edit, Supplier<Optional<DeviceCertificates>> certificates, ChangeOptions options) {
+        Wish wish = Wish.of(edit);
+        if (options.isDryRun()) return make(wish, options);
+        return submit(options, rest -> {
+            new ConfigChange(context, wish, rest.onProgress(step -> {})).rehearse();
+            return new ConfigChange(context, wish.with(certificates.get()), rest).run();
+        });
+    }
 
-/** Lists a node with its certificate. It gets its votes when it is in the ring for the first time. */
+    /** Lists a node with its certificate. It gets its votes when it is in the ring for the first time. */
     public CompletableFuture<ChangeReport> admit(
             NodeAddition.Request request, String certificatePem, ChangeOptions options) {
         return submit(options, rest -> {

@@ -96,7 +96,7 @@ final class ConfigChange {
     private final long deadline;
     private final List<String> warnings = new ArrayList<>();
     private boolean isProbing;
-private boolean isRehearsal;
+    private boolean isRehearsal;
     /** The version of the store that is edited. */
     private long edited;
     /** Whether the change may have been made. */
@@ -170,12 +170,12 @@ private boolean isRehearsal;
     }
 
     /** Throws the {@link ChangeException} that {@link #run} would throw, but changes nothing. */
-void rehearse() {
-isRehearsal = true;
-ChangeReport unused = run();
-}
+    void rehearse() {
+        isRehearsal = true;
+        ChangeReport unused = run();
+    }
 
-private ChangeReport attempt() {
+    private ChangeReport attempt() {
         edited = storeVersion(cluster.known());
         Optional<CommittedConfig> present = latest();
         edited = present.map(CommittedConfig::storeVersion).orElse(0L);
@@ -190,7 +190,7 @@ private ChangeReport attempt() {
             if (options.isDryRun()) return report(stored, planned, objections);
             if (!objections.isEmpty() || next.isEmpty()) throw ChangeErrors.of(objections, planned.text());
             if (isRehearsal) return report(stored, planned, objections);
-progress(Step.COMMITTING);
+            progress(Step.COMMITTING);
             commit(next.get(), present);
             isProbing = false;
         } finally {
@@ -239,8 +239,9 @@ progress(Step.COMMITTING);
     private List<Objection> check(Stored stored, Planned planned, CommittedConfig next) {
         List<Objection> objections = new ArrayList<>();
         if (planned.needsReload()) strangers(planned.removed()).ifPresent(objections::add);
-        if (wish.changesDevice() && !options.isForced()) objections.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
-Optional<ProbeSettings> probing = probeSettings(stored, planned);
+        if (wish.changesDevice() && !options.isForced())
+            objections.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
+        Optional<ProbeSettings> probing = probeSettings(stored, planned);
         progress(probing.isPresent() ? Step.PROBING : Step.CHECKING);
         Optional<CommittedConfig.SealedKey> newKey = planned.hasNewKey() ? next.sealedKey() : Optional.empty();
         Replies replies = cluster.ask(

@@ -91,7 +91,8 @@ final class ConfigMember implements RequestHandler {
             if (check.sealedKey().isPresent())
                 checkKey(objections, check.sealedKey().get());
             checkDisk(objections, check.text());
-if (DeviceChecks.hasDevice(after) && !DeviceChecks.hasDevice(before)) DeviceChecks.unreachable(after, cluster.self(), host).ifPresent(objections::add);
+            if (DeviceChecks.hasDevice(after) && !DeviceChecks.hasDevice(before))
+                DeviceChecks.unreachable(after, cluster.self(), host).ifPresent(objections::add);
             if (check.probing().isEmpty() || linkProbing.isEmpty() || !objections.isEmpty())
                 return new Findings(objections, Optional.empty());
             return linkProbing.get().run(before, after, check.probing().get());

@@ -1,15 +1,15 @@
 package org.quorate.core.reconfig;
 
-import org.quorate.ClusterConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
-import org.quorate.core.config.LocalHost;
 import java.util.Optional;
 import java.util.Set;
-import java.net.Socket;
 import org.quorate.Arbiter;
+import org.quorate.ClusterConfig;
+import org.quorate.core.config.LocalHost;
 import org.quorate.core.reconfig.Objection.Kind;
 
 /** What is checked before a quorum device is added or removed. */
@@ -26,7 +26,9 @@ final class DeviceChecks {
     static List<Objection> offline(ClusterConfig config, Set<Integer> online) {
         return config.nodes().stream()
                 .filter(node -> !online.contains(node.id().value()))
-                .map(node -> new Objection(0, Kind.NODE_OFFLINE,
+                .map(node -> new Objection(
+                        0,
+                        Kind.NODE_OFFLINE,
                         "node " + node.displayName() + " is offline; start it, or confirm with force that it is off"))
                 .toList();
     }
@@ -45,7 +47,10 @@ final class DeviceChecks {
                 why = String.valueOf(failed.getMessage());
             }
         }
-        return Optional.of(new Objection(self, Kind.DEVICE_UNREACHABLE, "node " + self + " cannot connect to the quorum device at "
-                + name + ", port " + port + " (" + why + "); check that it is running, and the firewalls"));
+        return Optional.of(new Objection(
+                self,
+                Kind.DEVICE_UNREACHABLE,
+                "node " + self + " cannot connect to the quorum device at " + name + ", port " + port + " (" + why
+                        + "); check that it is running, and the firewalls"));
     }
 }

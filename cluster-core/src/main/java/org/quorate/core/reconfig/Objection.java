@@ -52,10 +52,10 @@ public record Objection(int node, Kind kind, String message) {
         UNDECIDED,
         /** The node to be removed is online. */
         NODE_ONLINE,
-/** The change needs all nodes, but one is offline. */
-NODE_OFFLINE,
-/** A member cannot connect to the new quorum device. */
-DEVICE_UNREACHABLE,
+        /** The change needs all nodes, but one is offline. */
+        NODE_OFFLINE,
+        /** A member cannot connect to the new quorum device. */
+        DEVICE_UNREACHABLE,
         /** A new link does not come up, so the change was taken back. */
         LINK_DOWN,
         /** This node is stopping. */

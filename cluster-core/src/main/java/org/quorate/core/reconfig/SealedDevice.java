@@ -1,20 +1,20 @@
 package org.quorate.core.reconfig;
 
-import java.util.Arrays;
-import java.util.Base64;
-import org.quorate.ClusterException;
-import org.quorate.core.files.DeviceCertificates;
-import java.security.GeneralSecurityException;
-import org.quorate.core.pki.Identity;
-import org.quorate.core.pki.KeyEnvelope;
-import java.util.List;
-import org.quorate.core.pki.Pem;
-import java.security.SecureRandom;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.pki.Identity;
+import org.quorate.core.pki.KeyEnvelope;
+import org.quorate.core.pki.Pem;
 
 /**
  * The certificates for the quorum device as the roster carries them.
@@ -30,7 +30,9 @@ public record SealedDevice(String authority, String certificate, String envelope
     static SealedDevice of(DeviceCertificates device, List<String> nodes, SecureRandom random) {
         byte[] key = Pem.of(device.key());
         try {
-            return new SealedDevice(Pem.string(device.authority()), Pem.string(device.certificate()),
+            return new SealedDevice(
+                    Pem.string(device.authority()),
+                    Pem.string(device.certificate()),
                     Base64.getEncoder().encodeToString(KeyEnvelope.seal(key, nodes, random)));
         } finally {
             Arrays.fill(key, (byte) 0);
@@ -40,7 +42,9 @@ public record SealedDevice(String authority, String certificate, String envelope
     /** Decrypts the key. Throws a {@link ClusterException} if it is damaged or was not sealed for {@code own}. */
     DeviceCertificates open(Identity own) {
         try {
-            return DeviceCertificates.parse(authority.getBytes(US_ASCII), certificate.getBytes(US_ASCII),
+            return DeviceCertificates.parse(
+                    authority.getBytes(US_ASCII),
+                    certificate.getBytes(US_ASCII),
                     KeyEnvelope.open(Base64.getDecoder().decode(envelope), own));
         } catch (GeneralSecurityException | IllegalArgumentException damaged) {
             throw new ClusterException(Code.KEY_UNUSABLE, "the certificates in the roster are damaged", damaged);
@@ -48,10 +52,14 @@ public record SealedDevice(String authority, String certificate, String envelope
     }
 
     JsonObject json() {
-        return new JsonObject().with("authority", authority).with("certificate", certificate).with("key", envelope);
+        return new JsonObject()
+                .with("authority", authority)
+                .with("certificate", certificate)
+                .with("key", envelope);
     }
 
     static SealedDevice parse(JsonObject in) throws Malformed {
-        return new SealedDevice(in.string("authority", MAX_CHARS), in.string("certificate", MAX_CHARS), in.string("key", MAX_CHARS));
+        return new SealedDevice(
+                in.string("authority", MAX_CHARS), in.string("certificate", MAX_CHARS), in.string("key", MAX_CHARS));
     }
 }

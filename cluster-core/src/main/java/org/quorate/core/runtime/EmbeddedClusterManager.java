@@ -79,7 +79,7 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
     private final StatusTracker statusTracker;
     private final LoopQueue loopQueue = new LoopQueue();
     private final OwnProbes probes;
- final NodeQuorumHost quorumHost;
+    final NodeQuorumHost quorumHost;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Stopped> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -116,7 +116,8 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
                 this::firstView,
                 this::finish,
                 () -> administration.outdated());
-this.quorumHost = new NodeQuorumHost(settings, loopQueue, events.groups().store());
+        this.quorumHost =
+                new NodeQuorumHost(settings, loopQueue, events.groups().store());
         this.probes = new OwnProbes(settings.self(), this::session, loopQueue, events.callbacks());
     }
 
@@ -583,7 +584,7 @@ this.quorumHost = new NodeQuorumHost(settings, loopQueue, events.groups().store(
         Running parts = last.parts;
         try {
             if (parts != null) closeEach(parts.session::close, parts.driver::endRecording);
-closeEach(quorumHost::close);
+            closeEach(quorumHost::close);
             closeServices(); // again, if the node has not failed
             if (parts != null) closeEach(() -> closeOwn(parts.store));
         } finally {

@@ -37,7 +37,10 @@ final class LoopQueue implements EventLoop {
 
     /** Runs a task that may bring the engine's deadline forward. */
     void executeAndTick(Runnable task) {
-        add(driver -> { driver.run(task); driver.run(driver::wake); });
+        add(driver -> {
+            driver.run(task);
+            driver.run(driver::wake);
+        });
     }
 
     /** Passes an input to the engine. */

@@ -1,6 +1,5 @@
 package org.quorate.core.runtime;
 
-import org.quorate.spi.QuorumHost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import org.quorate.engine.Engine;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumEngine;
+import org.quorate.spi.QuorumHost;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState;
@@ -105,7 +105,8 @@ final class NodeAssembly {
     /**
      * Creates the quorum engine from its stored state. Passes the source of the provider's warnings to {@code warned}.
      */
-    static QuorumEngine quorum(NodeSettings settings, StateStore store, QuorumHost host, Consumer<QuorumWarnings> warned)
+    static QuorumEngine quorum(
+            NodeSettings settings, StateStore store, QuorumHost host, Consumer<QuorumWarnings> warned)
             throws IOException {
         ClusterConfig config = settings.config();
         QuorumProvider provider = settings.quorumProvider().orElseGet(() -> Providers.quorum(config.quorumProvider()));

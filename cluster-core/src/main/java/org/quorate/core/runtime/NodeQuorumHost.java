@@ -1,15 +1,14 @@
 package org.quorate.core.runtime;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import org.quorate.RingId;
 import org.quorate.ClusterConfig;
 import org.quorate.Heuristics;
-import org.quorate.spi.QuorumHost;
-
+import org.quorate.RingId;
 import org.quorate.core.system.OwnThread;
+import org.quorate.spi.QuorumHost;
 
 /** The node as its quorum provider sees it. */
 final class NodeQuorumHost implements QuorumHost {
@@ -24,19 +23,42 @@ final class NodeQuorumHost implements QuorumHost {
         this.store = store;
     }
 
-    @Override public ClusterConfig config() { return store.config(); }
+    @Override
+    public ClusterConfig config() {
+        return store.config();
+    }
 
-    @Override public Optional<Path> dataDir() { return settings.dataDir(); }
+    @Override
+    public Optional<Path> dataDir() {
+        return settings.dataDir();
+    }
 
-    @Override public Optional<Heuristics> heuristics() { return settings.heuristics(); }
+    @Override
+    public Optional<Heuristics> heuristics() {
+        return settings.heuristics();
+    }
 
-    @Override public Thread newThread(String purpose, Runnable task) { return OwnThread.newThread("cluster-" + settings.self() + "-" + purpose, task); }
+    @Override
+    public Thread newThread(String purpose, Runnable task) {
+        return OwnThread.newThread("cluster-" + settings.self() + "-" + purpose, task);
+    }
 
-    @Override public void execute(Runnable task) { loop.executeAndTick(task); }
+    @Override
+    public void execute(Runnable task) {
+        loop.executeAndTick(task);
+    }
 
-    @Override public void exclusiveVote(RingId ring, boolean granted) { loop.execute(() -> store.deviceVote(ring.sequence(), granted)); }
+    @Override
+    public void exclusiveVote(RingId ring, boolean granted) {
+        loop.execute(() -> store.deviceVote(ring.sequence(), granted));
+    }
 
-    @Override public void onClose(Runnable release) { releases.add(release); }
+    @Override
+    public void onClose(Runnable release) {
+        releases.add(release);
+    }
 
-    void close() { releases.forEach(Runnable::run); }
+    void close() {
+        releases.forEach(Runnable::run);
+    }
 }

@@ -1,6 +1,5 @@
 package org.quorate.core.runtime;
 
-import org.quorate.Heuristics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterListener;
+import org.quorate.Heuristics;
 import org.quorate.NodeId;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
@@ -77,7 +77,10 @@ public final class NodeSettings {
     }
 
     /** Sets the application's check for the quorum device. */
-    public NodeSettings heuristics(Heuristics check) { this.heuristics = check; return this; }
+    public NodeSettings heuristics(Heuristics check) {
+        this.heuristics = check;
+        return this;
+    }
 
     /** Sets the executor for callbacks; see {@link org.quorate.ClusterManager.Builder#callbackExecutor}. */
     public NodeSettings callbackExecutor(Executor executor) {
@@ -156,7 +159,9 @@ public final class NodeSettings {
     }
 
     /** Returns the check for the quorum device. */
-    public Optional<Heuristics> heuristics() { return Optional.ofNullable(heuristics); }
+    public Optional<Heuristics> heuristics() {
+        return Optional.ofNullable(heuristics);
+    }
 
     /** Returns the executor. */
     public Optional<Executor> callbackExecutor() {

@@ -1,12 +1,12 @@
 package org.quorate.core.runtime;
 
-import org.quorate.QuorumDeviceStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.Member;
+import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.spi.QuorumState;
@@ -41,7 +41,12 @@ final class QuorumAdvice {
                 missing,
                 quorum.isQuorate() ? 0 : lacking,
                 quorum.isQuorate() ? spare : 0,
-                quorum.isQuorate() ? Optional.empty() : Optional.of(advice(quorum, lacking, candidates) + deviceProblem(quorum).map(problem -> "; " + problem).orElse("")),
+                quorum.isQuorate()
+                        ? Optional.empty()
+                        : Optional.of(advice(quorum, lacking, candidates)
+                                + deviceProblem(quorum)
+                                        .map(problem -> "; " + problem)
+                                        .orElse("")),
                 warnings(quorum, listedVotes, warnings));
     }
 
@@ -65,13 +70,18 @@ final class QuorumAdvice {
     }
 
     private static Optional<String> deviceProblem(QuorumState quorum) {
-        return quorum.device().filter(device -> !device.isConnected() || device.vote() != QuorumDeviceStatus.Vote.GRANTED).map(QuorumDeviceStatus::message);
+        return quorum.device()
+                .filter(device -> !device.isConnected() || device.vote() != QuorumDeviceStatus.Vote.GRANTED)
+                .map(QuorumDeviceStatus::message);
     }
 
     private static String advice(QuorumState quorum, int lacking, List<Member> candidates) {
         int ofNodes = candidates.stream().mapToInt(Member::votes).sum();
-        if (ofNodes < lacking && lacking <= ofNodes + quorum.deviceVotes() && deviceProblem(quorum).isPresent())
-            return "the vote of the quorum device is needed" + (lacking > quorum.deviceVotes() ? ", and more nodes" : "");
+        if (ofNodes < lacking
+                && lacking <= ofNodes + quorum.deviceVotes()
+                && deviceProblem(quorum).isPresent())
+            return "the vote of the quorum device is needed"
+                    + (lacking > quorum.deviceVotes() ? ", and more nodes" : "");
         return switch (quorum.basis()) {
             case ALL_TOGETHER -> allTogether(lacking, candidates);
             case RULE -> candidates.isEmpty() ? CONSENT : CONSENT + "; absent: " + names(candidates, ", ");

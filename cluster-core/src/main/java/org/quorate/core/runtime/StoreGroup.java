@@ -1,8 +1,8 @@
 package org.quorate.core.runtime;
 
-import java.util.OptionalLong;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.Group;

@@ -157,10 +157,10 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
 
     @Override
     public void deviceVote(long ring, boolean granted) {
- accept(new ReplicaInput.DeviceVote(ring, granted));
- }
+        accept(new ReplicaInput.DeviceVote(ring, granted));
+    }
 
- @Override
+    @Override
     public void orderEnded() {
         unsent.clear(); // members of the next view would ignore them
         leases.note(new LeaseInput.OrderEnded());

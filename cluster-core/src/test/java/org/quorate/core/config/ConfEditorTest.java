@@ -1,6 +1,5 @@
 package org.quorate.core.config;
 
-import org.quorate.QuorumDeviceConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +19,7 @@ import org.quorate.CryptoConfig;
 import org.quorate.CryptoConfig.Cipher;
 import org.quorate.CryptoConfig.Hash;
 import org.quorate.NodeId;
+import org.quorate.QuorumDeviceConfig;
 import org.quorate.core.config.Problem.Code;
 
 class ConfEditorTest {
@@ -208,34 +208,54 @@ class ConfEditorTest {
         assertThat(refused(new ConfEdit.WholeText("totem {"))).containsExactly(Code.RESULT_INVALID);
     }
 
+    private static ConfEdit device(boolean allowsOdd) {
+        return new ConfEdit.AddDevice(QuorumDeviceConfig.of("10.0.0.9").options(), allowsOdd);
+    }
 
-private static ConfEdit device(boolean allowsOdd) {
-return new ConfEdit.AddDevice(QuorumDeviceConfig.of("10.0.0.9").options(), allowsOdd);
-}
+    private static Map<String, String> quorumOptions(EditedConf edited) {
+        return CorosyncConf.parse(edited.textOrRefusal(), "result")
+                .toClusterConfig()
+                .quorumOptions();
+    }
 
-private static Map<String, String> quorumOptions(EditedConf edited) {
-return CorosyncConf.parse(edited.textOrRefusal(), "result").toClusterConfig().quorumOptions();
-}
+    @Test
+    void aQuorumDeviceReplacesTwoNodeModeAndLeavesNothingBehind() {
+        EditedConf added = edit(edit(CONF, new ConfEdit.TwoNode(true)).textOrRefusal(), device(false));
+        assertThat(quorumOptions(added))
+                .isEqualTo(Map.of(
+                        "device.model",
+                        "net",
+                        "device.votes",
+                        "1",
+                        "device.net.algorithm",
+                        "ffsplit",
+                        "device.net.host",
+                        "10.0.0.9",
+                        "device.net.tls",
+                        "required"));
+        assertThat(quorumOptions(edit(added.textOrRefusal(), new ConfEdit.RemoveDevice())))
+                .isEmpty();
+        assertThat(refused(new ConfEdit.RemoveDevice())).containsExactly(Code.QUORUM_DEVICE);
+    }
 
-@Test
-void aQuorumDeviceReplacesTwoNodeModeAndLeavesNothingBehind() {
-EditedConf added = edit(edit(CONF, new ConfEdit.TwoNode(true)).textOrRefusal(), device(false));
-assertThat(quorumOptions(added)).isEqualTo(Map.of("device.model", "net", "device.votes", "1", "device.net.algorithm", "ffsplit", "device.net.host", "10.0.0.9", "device.net.tls", "required"));
-assertThat(quorumOptions(edit(added.textOrRefusal(), new ConfEdit.RemoveDevice()))).isEmpty();
-assertThat(refused(new ConfEdit.RemoveDevice())).containsExactly(Code.QUORUM_DEVICE);
-}
+    @Test
+    void anOddNumberOfNodesGetsADeviceOnlyWithForce() {
+        String three = CONF.replace(
+                "nodelist {",
+                "nodelist {\nnode {\nname: plum\nnodeid: 4\nring0_addr: 10.0.0.4\nring1_addr: 10.0.1.4\n}");
+        assertThatThrownBy(edit(three, device(false))::textOrRefusal).hasMessageContaining("even number");
+        assertThat(quorumOptions(edit(three, device(true))))
+                .containsEntry("device.net.algorithm", "lms")
+                .doesNotContainKey("device.votes");
+    }
 
-@Test
-void anOddNumberOfNodesGetsADeviceOnlyWithForce() {
-String three = CONF.replace("nodelist {", "nodelist {\nnode {\nname: plum\nnodeid: 4\nring0_addr: 10.0.0.4\nring1_addr: 10.0.1.4\n}");
-assertThatThrownBy(edit(three, device(false))::textOrRefusal).hasMessageContaining("even number");
-assertThat(quorumOptions(edit(three, device(true)))).containsEntry("device.net.algorithm", "lms").doesNotContainKey("device.votes");
-}
-
-@Test
-void changesThatContradictTheDeviceAreRefused() {
-String conf = edit(CONF, device(false)).textOrRefusal();
-for (ConfEdit wrong : List.of(device(true), new ConfEdit.TwoNode(true), new ConfEdit.Votes("pear", 2)))
-assertThat(edit(conf, wrong).findings()).filteredOn(Problem::isError).extracting(Problem::code).containsExactly(Code.QUORUM_DEVICE);
-}
+    @Test
+    void changesThatContradictTheDeviceAreRefused() {
+        String conf = edit(CONF, device(false)).textOrRefusal();
+        for (ConfEdit wrong : List.of(device(true), new ConfEdit.TwoNode(true), new ConfEdit.Votes("pear", 2)))
+            assertThat(edit(conf, wrong).findings())
+                    .filteredOn(Problem::isError)
+                    .extracting(Problem::code)
+                    .containsExactly(Code.QUORUM_DEVICE);
+    }
 }

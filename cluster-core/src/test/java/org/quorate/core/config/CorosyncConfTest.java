@@ -74,8 +74,7 @@ class CorosyncConfTest {
                         "device.net.tls", "on",
                         "device.votes", "1")));
         assertThat(config.configVersion()).isEqualTo(3);
-        assertThat(resource("corosync-with-qdevice.conf").warnings())
-.isEmpty();
+        assertThat(resource("corosync-with-qdevice.conf").warnings()).isEmpty();
     }
 
     @Test

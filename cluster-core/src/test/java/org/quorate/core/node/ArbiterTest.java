@@ -1,126 +1,160 @@
 package org.quorate.core.node;
 
-import org.quorate.Arbiter;
-import org.quorate.core.pki.ArbiterAuthority;
-import org.quorate.core.join.ArbiterClient;
-import java.util.Base64;
-import org.quorate.core.pki.CertificateAuthority;
-import org.quorate.core.pki.CertificateRequest;
-import org.quorate.core.files.DeviceCertificates;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.quorate.core.pki.Identity;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.time.Instant;
-import org.quorate.core.join.wire.JoinConnection;
-import java.util.List;
-import java.util.Optional;
-import org.quorate.core.system.OwnThread;
-import java.nio.file.Path;
-import org.quorate.core.pki.Pem;
-import java.security.SecureRandom;
-import java.net.ServerSocket;
-import org.quorate.core.system.SystemHost;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import org.quorate.ClusterException.Code;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.Arbiter;
+import org.quorate.core.files.DeviceCertificates;
+import org.quorate.core.join.ArbiterClient;
+import org.quorate.core.join.wire.JoinConnection;
+import org.quorate.core.pki.ArbiterAuthority;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CertificateRequest;
+import org.quorate.core.pki.Identity;
+import org.quorate.core.pki.Pem;
+import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.SystemHost;
 
 /** The certificates of an arbiter, and its data directory. */
 @Timeout(120)
 class ArbiterTest {
-private static final String HOST = "127.0.0.1";
+    private static final String HOST = "127.0.0.1";
 
-@TempDir
-Path directory;
+    @TempDir
+    Path directory;
 
-@Test
-void aTokenIsForOneCertificateOfOneCluster() {
-try (Arbiter arbiter = builder("a").start()) {
-String token = token(arbiter);
-assertThatThrownBy(() -> request(arbiter.setupPort(), token, "other")).hasMessageContaining("the token is for the cluster orchard");
-assertThat(request(arbiter.setupPort(), token, "orchard").certificate().getSubjectX500Principal()).hasToString("CN=orchard");
-assertThatThrownBy(() -> request(arbiter.setupPort(), token, "orchard")).hasMessageContaining("already used");
-await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(arbiter.status().refusals()).containsKey("SETUP_REFUSED_CREDENTIAL"));
-}
-}
+    @Test
+    void aTokenIsForOneCertificateOfOneCluster() {
+        try (Arbiter arbiter = builder("a").start()) {
+            String token = token(arbiter);
+            assertThatThrownBy(() -> request(arbiter.setupPort(), token, "other"))
+                    .hasMessageContaining("the token is for the cluster orchard");
+            assertThat(request(arbiter.setupPort(), token, "orchard")
+                            .certificate()
+                            .getSubjectX500Principal())
+                    .hasToString("CN=orchard");
+            assertThatThrownBy(() -> request(arbiter.setupPort(), token, "orchard"))
+                    .hasMessageContaining("already used");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () -> assertThat(arbiter.status().refusals()).containsKey("SETUP_REFUSED_CREDENTIAL"));
+        }
+    }
 
-@Test
-void aManInTheMiddleCannotUseTheToken() throws IOException {
-try (Arbiter arbiter = builder("a").start(); ServerSocket middle = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-OwnThread.newThread("middle", () -> relay(middle, arbiter.setupPort())).start();
-String token = token(arbiter);
-assertThatThrownBy(() -> request(middle.getLocalPort(), token, "orchard")).hasMessageContaining("the token is wrong");
-request(arbiter.setupPort(), token, "orchard");
-}
-}
+    @Test
+    void aManInTheMiddleCannotUseTheToken() throws IOException {
+        try (Arbiter arbiter = builder("a").start();
+                ServerSocket middle = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+            OwnThread.newThread("middle", () -> relay(middle, arbiter.setupPort()))
+                    .start();
+            String token = token(arbiter);
+            assertThatThrownBy(() -> request(middle.getLocalPort(), token, "orchard"))
+                    .hasMessageContaining("the token is wrong");
+            request(arbiter.setupPort(), token, "orchard");
+        }
+    }
 
-/** Presents its own certificate and forwards every message. */
-private static void relay(ServerSocket middle, int port) {
-SecureRandom random = new SecureRandom();
-Identity own = new ArbiterAuthority(ArbiterAuthority.newRoot(Instant.now(), random), random).server();
-Duration limit = Duration.ofMinutes(1);
-try (JoinConnection client = JoinConnection.accept(middle.accept(), own, shown -> true, random);
- JoinConnection server = JoinConnection.connect(new InetSocketAddress(HOST, port), Optional.empty(), shown -> true, limit, limit, limit, random)) {
-while (true) {
-server.send(client.receive());
-client.send(server.receive());
-}
-} catch (IOException ended) {
-// the client has hung up
-}
-}
+    /** Presents its own certificate and forwards every message. */
+    private static void relay(ServerSocket middle, int port) {
+        SecureRandom random = new SecureRandom();
+        Identity own = new ArbiterAuthority(ArbiterAuthority.newRoot(Instant.now(), random), random).server();
+        Duration limit = Duration.ofMinutes(1);
+        try (JoinConnection client = JoinConnection.accept(middle.accept(), own, shown -> true, random);
+                JoinConnection server = JoinConnection.connect(
+                        new InetSocketAddress(HOST, port),
+                        Optional.empty(),
+                        shown -> true,
+                        limit,
+                        limit,
+                        limit,
+                        random)) {
+            while (true) {
+                server.send(client.receive());
+                client.send(server.receive());
+            }
+        } catch (IOException ended) {
+            // the client has hung up
+        }
+    }
 
-@Test
-void theAuthorityAndTokensSurviveARestart() throws IOException {
-String token;
-try (Arbiter arbiter = builder("a").start()) {
-token = token(arbiter);
-}
-String authority = Files.readString(directory.resolve("a/ca/ca.pem"));
-try (Arbiter arbiter = builder("a").start()) {
-assertThat(Pem.string(request(arbiter.setupPort(), token, "orchard").authority())).isEqualTo(authority);
-}
-}
+    @Test
+    void theAuthorityAndTokensSurviveARestart() throws IOException {
+        String token;
+        try (Arbiter arbiter = builder("a").start()) {
+            token = token(arbiter);
+        }
+        String authority = Files.readString(directory.resolve("a/ca/ca.pem"));
+        try (Arbiter arbiter = builder("a").start()) {
+            assertThat(Pem.string(request(arbiter.setupPort(), token, "orchard").authority()))
+                    .isEqualTo(authority);
+        }
+    }
 
-@Test
-void aFailedStartReleasesTheDirectory() {
-try (Arbiter first = builder("a").start()) {
-assertThatThrownBy(builder("a")::start).hasMessageContaining("is in use");
-assertThatThrownBy(builder("b").setupPort(first.setupPort())::start).hasMessageContaining("setup port");
-builder("b").start().close();
-}
-}
+    @Test
+    void aFailedStartReleasesTheDirectory() {
+        try (Arbiter first = builder("a").start()) {
+            assertThatThrownBy(builder("a")::start).hasMessageContaining("is in use");
+            assertThatThrownBy(builder("b").setupPort(first.setupPort())::start).hasMessageContaining("setup port");
+            builder("b").start().close();
+        }
+    }
 
-@Test
-void noClusterGetsTheArbitersNameOrAWildcard() {
-byte[] request = Base64.getDecoder().decode(CertificateRequest.of(CertificateAuthority.newKey(new SecureRandom())));
-try (Arbiter arbiter = builder("a").start()) {
-for (String name : List.of("Qnetd Server", "*", "a,CN=b", ""))
-assertThatThrownBy(() -> arbiter.sign(name, request)).hasMessageContaining("not a cluster name");
-assertThatThrownBy(() -> arbiter.sign("orchard", new byte[3])).hasMessageContaining("request is invalid");
-}
-}
+    @Test
+    void noClusterGetsTheArbitersNameOrAWildcard() {
+        byte[] request =
+                Base64.getDecoder().decode(CertificateRequest.of(CertificateAuthority.newKey(new SecureRandom())));
+        try (Arbiter arbiter = builder("a").start()) {
+            for (String name : List.of("Qnetd Server", "*", "a,CN=b", ""))
+                assertThatThrownBy(() -> arbiter.sign(name, request)).hasMessageContaining("not a cluster name");
+            assertThatThrownBy(() -> arbiter.sign("orchard", new byte[3])).hasMessageContaining("request is invalid");
+        }
+    }
 
-@Test
-void certificatesThatDoNotBelongTogetherAreRefused() {
-try (Arbiter a = builder("a").start(); Arbiter b = builder("b").start()) {
-DeviceCertificates own = request(a.setupPort(), token(a), "orchard");
-DeviceCertificates other = request(b.setupPort(), token(b), "orchard");
-assertThatThrownBy(() -> own.checkedFor("garden")).hasMessageContaining("not for 'garden'");
-assertThatThrownBy(() -> new DeviceCertificates(other.authority(), own.certificate(), own.key()).checkedFor("orchard")).hasMessageContaining("not signed by ca.pem");
-assertThatThrownBy(() -> new DeviceCertificates(own.authority(), own.certificate(), other.key()).checkedFor("orchard")).hasMessageContaining("does not match client.key");
-}
-}
+    @Test
+    void certificatesThatDoNotBelongTogetherAreRefused() {
+        try (Arbiter a = builder("a").start();
+                Arbiter b = builder("b").start()) {
+            DeviceCertificates own = request(a.setupPort(), token(a), "orchard");
+            DeviceCertificates other = request(b.setupPort(), token(b), "orchard");
+            assertThatThrownBy(() -> own.checkedFor("garden")).hasMessageContaining("not for 'garden'");
+            assertThatThrownBy(() -> new DeviceCertificates(other.authority(), own.certificate(), own.key())
+                            .checkedFor("orchard"))
+                    .hasMessageContaining("not signed by ca.pem");
+            assertThatThrownBy(() -> new DeviceCertificates(own.authority(), own.certificate(), other.key())
+                            .checkedFor("orchard"))
+                    .hasMessageContaining("does not match client.key");
+        }
+    }
 
-private Arbiter.Builder builder(String name) { return Arbiter.builder().dataDir(directory.resolve(name)).address(HOST).port(0).setupPort(0); }
+    private Arbiter.Builder builder(String name) {
+        return Arbiter.builder()
+                .dataDir(directory.resolve(name))
+                .address(HOST)
+                .port(0)
+                .setupPort(0);
+    }
 
-private static String token(Arbiter arbiter) { return arbiter.createToken("orchard", Duration.ofMinutes(5)).join(); }
+    private static String token(Arbiter arbiter) {
+        return arbiter.createToken("orchard", Duration.ofMinutes(5)).join();
+    }
 
-private static DeviceCertificates request(int port, String token, String cluster) { return ArbiterClient.request(HOST, port, token, cluster, new SystemHost()); }
+    private static DeviceCertificates request(int port, String token, String cluster) {
+        return ArbiterClient.request(HOST, port, token, cluster, new SystemHost());
+    }
 }

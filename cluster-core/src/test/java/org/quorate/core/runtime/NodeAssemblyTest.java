@@ -1,11 +1,10 @@
 package org.quorate.core.runtime;
 
-import java.time.Clock;
-import org.quorate.spi.QuorumHost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Clock;
 import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +15,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.engine.Effects;
 import org.quorate.spi.QuorumEngine;
+import org.quorate.spi.QuorumHost;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState;
@@ -84,6 +84,6 @@ class NodeAssemblyTest {
                 .build();
         NodeSettings settings = NodeSettings.of(config, NodeId.of(1)).quorumProvider(new Provider(service));
         QuorumHost host = EmbeddedClusterManager.of(settings, Clock.systemUTC()).quorumHost;
-return NodeAssembly.quorum(settings, new HeapStateStore(), host, warnings -> {});
+        return NodeAssembly.quorum(settings, new HeapStateStore(), host, warnings -> {});
     }
 }

@@ -3,8 +3,8 @@ package org.quorate.quorum.qdevice;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
-import org.quorate.RingId;
 import org.quorate.NodeId;
+import org.quorate.RingId;
 import org.quorate.engine.Effects;
 import org.quorate.quorum.qdevice.wire.ErrorCode;
 import org.quorate.quorum.qdevice.wire.Message;
@@ -16,9 +16,16 @@ import org.quorate.quorum.qdevice.wire.TlsSupport;
 final class ArbiterSession {
     /** The time for the handshake, in addition to the connect timeout. */
     private static final long HANDSHAKE_NANOS = 10_000_000_000L;
+
     private static final long MIN_RETRY_NANOS = 100_000_000L;
 
-    private enum Phase { CLOSED, CONNECTING, PREINIT_SENT, INIT_SENT, ACCEPTED }
+    private enum Phase {
+        CLOSED,
+        CONNECTING,
+        PREINIT_SENT,
+        INIT_SENT,
+        ACCEPTED
+    }
 
     /** Ends the connection. */
     static final class BrokenException extends Exception {
@@ -41,6 +48,7 @@ final class ArbiterSession {
     private long deadline;
     /** Continues across connections. */
     private int sequence = 1;
+
     private int echoSent;
     private int echoReceived;
     private boolean isSecure;
@@ -53,16 +61,26 @@ final class ArbiterSession {
         this.random = random;
     }
 
-    boolean isAccepted() { return phase == Phase.ACCEPTED; }
+    boolean isAccepted() {
+        return phase == Phase.ACCEPTED;
+    }
 
-    boolean isSecure() { return isAccepted() && isSecure; }
+    boolean isSecure() {
+        return isAccepted() && isSecure;
+    }
 
-    boolean supports(Option<?> option) { return arbiterOptions.contains(option.code()); }
+    boolean supports(Option<?> option) {
+        return arbiterOptions.contains(option.code());
+    }
 
-    long deadlineNanos() { return deadline; }
+    long deadlineNanos() {
+        return deadline;
+    }
 
     /** Returns a message with the next sequence number. */
-    Message request(MessageType type) { return Message.of(type).with(Option.SEQUENCE, ++sequence); }
+    Message request(MessageType type) {
+        return Message.of(type).with(Option.SEQUENCE, ++sequence);
+    }
 
     void tick(long now, boolean toleratesSilence, Effects<DeviceEffect> out) throws BrokenException {
         if (now < deadline) return;
@@ -73,15 +91,21 @@ final class ArbiterSession {
         } else if (isAccepted() && (echoSent == echoReceived || toleratesSilence)) {
             deadline = now + options.heartbeatNanos();
             if (echoSent == echoReceived)
-                out.add(new DeviceEffect.Send(Message.of(MessageType.ECHO_REQUEST).with(Option.SEQUENCE, ++echoSent)));
+                out.add(new DeviceEffect.Send(
+                        Message.of(MessageType.ECHO_REQUEST).with(Option.SEQUENCE, ++echoSent)));
         } else {
-            throw new BrokenException("no answer to the " + (isAccepted() ? "heartbeat" : "handshake") + "; check the arbiter and the network", false);
+            throw new BrokenException(
+                    "no answer to the " + (isAccepted() ? "heartbeat" : "handshake")
+                            + "; check the arbiter and the network",
+                    false);
         }
     }
 
     void connected(Effects<DeviceEffect> out) {
         phase = Phase.PREINIT_SENT;
-        out.add(new DeviceEffect.Send(Message.of(MessageType.PREINIT).with(Option.SEQUENCE, sequence).with(Option.CLUSTER_NAME, clusterName)));
+        out.add(new DeviceEffect.Send(Message.of(MessageType.PREINIT)
+                .with(Option.SEQUENCE, sequence)
+                .with(Option.CLUSTER_NAME, clusterName)));
     }
 
     void close(long now, Effects<DeviceEffect> out) {
@@ -98,7 +122,9 @@ final class ArbiterSession {
     }
 
     private void init(Message reply, RingId ring, Effects<DeviceEffect> out) throws BrokenException {
-        expect(reply, reply.type() == MessageType.PREINIT_REPLY && reply.has(Option.TLS, Option.CLIENT_CERTIFICATE_REQUIRED));
+        expect(
+                reply,
+                reply.type() == MessageType.PREINIT_REPLY && reply.has(Option.TLS, Option.CLIENT_CERTIFICATE_REQUIRED));
         TlsSupport theirs = reply.get(Option.TLS);
         isSecure = theirs != TlsSupport.UNSUPPORTED && options.tls() != TlsSupport.UNSUPPORTED;
         if (isSecure) {
@@ -111,10 +137,13 @@ final class ArbiterSession {
         }
         phase = Phase.INIT_SENT;
         out.add(new DeviceEffect.Send(request(MessageType.INIT)
-                .with(Option.SUPPORTED_MESSAGES, MessageType.CODES).with(Option.SUPPORTED_OPTIONS, Option.CODES)
-                .with(Option.NODE_ID, self.value()).with(Option.ALGORITHM, options.algorithm())
+                .with(Option.SUPPORTED_MESSAGES, MessageType.CODES)
+                .with(Option.SUPPORTED_OPTIONS, Option.CODES)
+                .with(Option.NODE_ID, self.value())
+                .with(Option.ALGORITHM, options.algorithm())
                 .with(Option.HEARTBEAT_MILLIS, (int) (options.heartbeatNanos() / 1_000_000))
-                .with(Option.TIE_BREAKER, options.tieBreaker()).with(Option.RING, ring)));
+                .with(Option.TIE_BREAKER, options.tieBreaker())
+                .with(Option.RING, ring)));
     }
 
     private void accept(long now, Message reply) throws BrokenException {
@@ -122,7 +151,10 @@ final class ArbiterSession {
         if (reply.get(Option.ERROR) != ErrorCode.NONE) throw refusal(reply);
         expect(reply, reply.has(Option.MAX_REQUEST_BYTES, Option.SUPPORTED_OPTIONS, Option.SUPPORTED_ALGORITHMS));
         if (Integer.compareUnsigned(reply.get(Option.MAX_REQUEST_BYTES), Message.MAX_BYTES) < 0)
-            throw new BrokenException("it accepts only " + reply.get(Option.MAX_REQUEST_BYTES) + " bytes in a message; raise its limit to " + Message.MAX_BYTES, true);
+            throw new BrokenException(
+                    "it accepts only " + reply.get(Option.MAX_REQUEST_BYTES)
+                            + " bytes in a message; raise its limit to " + Message.MAX_BYTES,
+                    true);
         arbiterOptions = reply.get(Option.SUPPORTED_OPTIONS);
         if (options.heuristics().mode() != HeuristicsOptions.Mode.OFF && !supports(Option.HEURISTICS))
             throw new BrokenException("it does not support heuristics; update it, or turn them off", true);
@@ -138,7 +170,8 @@ final class ArbiterSession {
     }
 
     static void expect(Message message, boolean isExpected) throws BrokenException {
-        if (!isExpected) throw new BrokenException("it sent an unexpected or incomplete " + message.type() + "; see its log", true);
+        if (!isExpected)
+            throw new BrokenException("it sent an unexpected or incomplete " + message.type() + "; see its log", true);
     }
 
     /** Explains the error code of a message. */
@@ -147,7 +180,11 @@ final class ArbiterSession {
         String refused = "it answered " + error + "; ";
         return switch (error) {
             // An earlier connection that the arbiter has not closed yet can cause these.
-            case DUPLICATE_NODE_ID, ALGORITHM_DIFFERS, TIE_BREAKER_DIFFERS -> new BrokenException(refused + "if that persists, compare the nodes' configurations, and look for another cluster of this name", false);
+            case DUPLICATE_NODE_ID, ALGORITHM_DIFFERS, TIE_BREAKER_DIFFERS ->
+                new BrokenException(
+                        refused
+                                + "if that persists, compare the nodes' configurations, and look for another cluster of this name",
+                        false);
             default -> new BrokenException(refused + "check quorum.device and the arbiter's log", true);
         };
     }

@@ -3,11 +3,12 @@ package org.quorate.quorum.qdevice;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.quorate.RingId;
 import org.quorate.NodeId;
 import org.quorate.QuorumDeviceStatus;
-import org.quorate.engine.Engine;
+import org.quorate.RingId;
 import org.quorate.engine.Effects;
+import org.quorate.engine.Engine;
+import org.quorate.quorum.qdevice.ArbiterSession.BrokenException;
 import org.quorate.quorum.qdevice.wire.Algorithm;
 import org.quorate.quorum.qdevice.wire.HeuristicsResult;
 import org.quorate.quorum.qdevice.wire.ListType;
@@ -15,8 +16,6 @@ import org.quorate.quorum.qdevice.wire.Message;
 import org.quorate.quorum.qdevice.wire.MessageType;
 import org.quorate.quorum.qdevice.wire.Option;
 import org.quorate.quorum.qdevice.wire.Vote;
-
-import org.quorate.quorum.qdevice.ArbiterSession.BrokenException;
 
 /**
  * The quorum device of one node: reports its memberships to the arbiter, and the arbiter's votes to votequorum. It needs a {@link DeviceInput.Configured}, a {@link DeviceInput.ViewStarted} and a {@link DeviceInput.Decided} before its first tick, at which it connects.
@@ -36,6 +35,7 @@ public final class DeviceClient implements Engine<DeviceInput, DeviceEffect> {
     private boolean isViewNew;
     /** The membership that the arbiter knows; null until this connection has carried the node lists. */
     private @Nullable RingId sentRing;
+
     private @Nullable HeuristicsResult sentHeuristics;
     private QuorumDeviceStatus.Vote vote = QuorumDeviceStatus.Vote.WITHHELD;
     private long nextPoll = NEVER;
@@ -108,7 +108,10 @@ public final class DeviceClient implements Engine<DeviceInput, DeviceEffect> {
             if (wasViewNew) cast(now, QuorumDeviceStatus.Vote.WITHHELD, out);
         } else if (sentRing == null) {
             if (session.supports(Option.KEEP_ACTIVE_PARTITION))
-                send(session.request(MessageType.SET_OPTION).with(Option.KEEP_ACTIVE_PARTITION, options.keepsActivePartition()), out);
+                send(
+                        session.request(MessageType.SET_OPTION)
+                                .with(Option.KEEP_ACTIVE_PARTITION, options.keepsActivePartition()),
+                        out);
             sendConfig(ListType.INITIAL_CONFIG, out);
             sendView(now, out);
             sendDecision(out);
@@ -121,29 +124,45 @@ public final class DeviceClient implements Engine<DeviceInput, DeviceEffect> {
     }
 
     private void sendConfig(ListType type, Effects<DeviceEffect> out) {
-        send(nodeList(type).with(Option.CONFIG_VERSION, config.version() == 0 ? null : config.version()).withAll(Option.NODE, config.nodes()), out);
+        send(
+                nodeList(type)
+                        .with(Option.CONFIG_VERSION, config.version() == 0 ? null : config.version())
+                        .withAll(Option.NODE, config.nodes()),
+                out);
     }
 
     private void sendView(long now, Effects<DeviceEffect> out) {
         sentRing = view.ring();
         sentHeuristics = heuristics.result();
-        send(nodeList(ListType.MEMBERSHIP).with(Option.RING, sentRing).withAll(Option.NODE, view.members()).with(Option.HEURISTICS, sentHeuristics), out);
+        send(
+                nodeList(ListType.MEMBERSHIP)
+                        .with(Option.RING, sentRing)
+                        .withAll(Option.NODE, view.members())
+                        .with(Option.HEURISTICS, sentHeuristics),
+                out);
         cast(now, QuorumDeviceStatus.Vote.PENDING, out);
     }
 
     private void sendDecision(Effects<DeviceEffect> out) {
-        send(nodeList(ListType.QUORUM).with(Option.QUORATE, decision.isQuorate()).withAll(Option.NODE, decision.nodes()), out);
+        send(
+                nodeList(ListType.QUORUM)
+                        .with(Option.QUORATE, decision.isQuorate())
+                        .withAll(Option.NODE, decision.nodes()),
+                out);
     }
 
     private Message nodeList(ListType type) {
         return session.request(MessageType.NODE_LIST).with(Option.LIST_TYPE, type);
     }
 
-    private static void send(Message message, Effects<DeviceEffect> out) { out.add(new DeviceEffect.Send(message)); }
+    private static void send(Message message, Effects<DeviceEffect> out) {
+        out.add(new DeviceEffect.Send(message));
+    }
 
     private void receive(long now, Message.Decoded frame, Effects<DeviceEffect> out) throws BrokenException {
         if (frame instanceof Message.Decoded.Malformed bad)
-            throw new BrokenException("it sent an invalid message (" + bad.detail() + "); check its address and port", false);
+            throw new BrokenException(
+                    "it sent an invalid message (" + bad.detail() + "); check its address and port", false);
         Message message = ((Message.Decoded.Ok) frame).message();
         if (message.type() == MessageType.SERVER_ERROR) throw ArbiterSession.refusal(message);
         if (!session.isAccepted()) {
@@ -209,8 +228,16 @@ public final class DeviceClient implements Engine<DeviceInput, DeviceEffect> {
     /** Returns the present state. */
     public QuorumDeviceStatus status() {
         HeuristicsResult result = heuristics.result();
-        return new QuorumDeviceStatus(options.address(), options.algorithm().configName(), options.tieBreaker().configName(), session.isAccepted(), session.isSecure(), vote,
-                result == null ? QuorumDeviceStatus.HeuristicsResult.NONE : QuorumDeviceStatus.HeuristicsResult.valueOf(result.name()),
+        return new QuorumDeviceStatus(
+                options.address(),
+                options.algorithm().configName(),
+                options.tieBreaker().configName(),
+                session.isAccepted(),
+                session.isSecure(),
+                vote,
+                result == null
+                        ? QuorumDeviceStatus.HeuristicsResult.NONE
+                        : QuorumDeviceStatus.HeuristicsResult.valueOf(result.name()),
                 "the arbiter at " + options.address() + " " + describe());
     }
 
@@ -219,7 +246,9 @@ public final class DeviceClient implements Engine<DeviceInput, DeviceEffect> {
         return switch (vote) {
             case GRANTED -> "votes for this partition";
             case PENDING -> "has not decided yet";
-            case WITHHELD -> "does not vote for this partition" + (heuristics.result() == HeuristicsResult.FAIL ? ", and this node's heuristics fail" : "");
+            case WITHHELD ->
+                "does not vote for this partition"
+                        + (heuristics.result() == HeuristicsResult.FAIL ? ", and this node's heuristics fail" : "");
         };
     }
 }

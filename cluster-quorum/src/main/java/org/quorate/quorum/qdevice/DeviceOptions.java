@@ -3,12 +3,12 @@ package org.quorate.quorum.qdevice;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.NodeConfig;
-import org.quorate.spi.QuorumSettings;
-import org.quorate.quorum.vote.OptionReader;
-import org.quorate.quorum.vote.VoteOptions;
 import org.quorate.quorum.qdevice.wire.Algorithm;
 import org.quorate.quorum.qdevice.wire.TieBreaker;
 import org.quorate.quorum.qdevice.wire.TlsSupport;
+import org.quorate.quorum.vote.OptionReader;
+import org.quorate.quorum.vote.VoteOptions;
+import org.quorate.spi.QuorumSettings;
 
 /**
  * The validated section {@code quorum.device}. Source: corosync-qdevice(8).
@@ -19,7 +19,19 @@ import org.quorate.quorum.qdevice.wire.TlsSupport;
  * @param heartbeatNanos time between echo requests
  * @param pollNanos time between two repetitions of the vote to votequorum
  */
-public record DeviceOptions(String host, int port, int ipVersion, TlsSupport tls, Algorithm algorithm, TieBreaker tieBreaker, boolean keepsActivePartition, boolean waitsForAll, long connectTimeoutNanos, long heartbeatNanos, long pollNanos, HeuristicsOptions heuristics) {
+public record DeviceOptions(
+        String host,
+        int port,
+        int ipVersion,
+        TlsSupport tls,
+        Algorithm algorithm,
+        TieBreaker tieBreaker,
+        boolean keepsActivePartition,
+        boolean waitsForAll,
+        long connectTimeoutNanos,
+        long heartbeatNanos,
+        long pollNanos,
+        HeuristicsOptions heuristics) {
     private static final String NET = "device.net.";
     private static final int DEFAULT_PORT = 5403;
     private static final long MIN_HEARTBEAT_NANOS = 1_000_000_000L;
@@ -45,9 +57,19 @@ public record DeviceOptions(String host, int port, int ipVersion, TlsSupport tls
         checkVotes(algorithm, votes.deviceVotes(), settings.nodes());
         long timeout = in.nanos("device.timeout", votes.deviceTimeoutNanos());
         long heartbeat = Math.max(MIN_HEARTBEAT_NANOS, Math.min(MAX_HEARTBEAT_NANOS, timeout * 4 / 5));
-        return Optional.of(new DeviceOptions(in.text(NET + "host"), port, ipVersion, tls(in), algorithm, tieBreaker(in),
-                in.isOn(NET + "keep_active_partition_tie_breaker", true, "on or off"), votes.waitForAll(),
-                in.nanos(NET + "connect_timeout", heartbeat), heartbeat, timeout / 2, HeuristicsOptions.of(in, votes, hasJavaCheck)));
+        return Optional.of(new DeviceOptions(
+                in.text(NET + "host"),
+                port,
+                ipVersion,
+                tls(in),
+                algorithm,
+                tieBreaker(in),
+                in.isOn(NET + "keep_active_partition_tie_breaker", true, "on or off"),
+                votes.waitForAll(),
+                in.nanos(NET + "connect_timeout", heartbeat),
+                heartbeat,
+                timeout / 2,
+                HeuristicsOptions.of(in, votes, hasJavaCheck)));
     }
 
     /** Returns host and port for messages. */
@@ -79,9 +101,11 @@ public record DeviceOptions(String host, int port, int ipVersion, TlsSupport tls
     private static void checkVotes(Algorithm algorithm, int deviceVotes, List<NodeConfig> nodes) {
         if (algorithm != Algorithm.FFSPLIT) return;
         if (deviceVotes != 1)
-            throw OptionReader.invalid("ffsplit needs a device with 1 vote, not " + deviceVotes + "; set quorum.device.votes to 1");
+            throw OptionReader.invalid(
+                    "ffsplit needs a device with 1 vote, not " + deviceVotes + "; set quorum.device.votes to 1");
         for (NodeConfig node : nodes)
             if (node.votes() != 1)
-                throw OptionReader.invalid(node.displayName() + " has " + node.votes() + " votes; give each node 1 vote for ffsplit");
+                throw OptionReader.invalid(
+                        node.displayName() + " has " + node.votes() + " votes; give each node 1 vote for ffsplit");
     }
 }

@@ -1,9 +1,9 @@
 package org.quorate.quorum.qdevice;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.regex.Pattern;
+import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.quorate.quorum.vote.OptionReader;
 import org.quorate.quorum.vote.VoteOptions;
 
@@ -15,7 +15,8 @@ import org.quorate.quorum.vote.VoteOptions;
  * @param intervalNanos time between regular runs
  * @param commands each a program and its arguments
  */
-public record HeuristicsOptions(Mode mode, long timeoutNanos, long syncTimeoutNanos, long intervalNanos, List<List<String>> commands) {
+public record HeuristicsOptions(
+        Mode mode, long timeoutNanos, long syncTimeoutNanos, long intervalNanos, List<List<String>> commands) {
     private static final String SECTION = "device.heuristics.";
     private static final int MAX_COMMANDS = 32;
 
@@ -29,10 +30,16 @@ public record HeuristicsOptions(Mode mode, long timeoutNanos, long syncTimeoutNa
     }
 
     static HeuristicsOptions of(OptionReader in, VoteOptions votes, boolean hasJavaCheck) {
-        List<List<String>> commands = in.options().keySet().stream().filter(key -> key.startsWith(SECTION + "exec_")).map(key -> words(key, in.text(key))).toList();
+        List<List<String>> commands = in.options().keySet().stream()
+                .filter(key -> key.startsWith(SECTION + "exec_"))
+                .map(key -> words(key, in.text(key)))
+                .toList();
         if (commands.size() > MAX_COMMANDS)
-            throw OptionReader.invalid("quorum.device.heuristics has " + commands.size() + " commands; use at most " + MAX_COMMANDS);
-        Mode mode = in.text(SECTION + "mode").equalsIgnoreCase("sync") ? Mode.SYNC : in.isOn(SECTION + "mode", hasJavaCheck, "on, off or sync") ? Mode.ON : Mode.OFF;
+            throw OptionReader.invalid(
+                    "quorum.device.heuristics has " + commands.size() + " commands; use at most " + MAX_COMMANDS);
+        Mode mode = in.text(SECTION + "mode").equalsIgnoreCase("sync")
+                ? Mode.SYNC
+                : in.isOn(SECTION + "mode", hasJavaCheck, "on, off or sync") ? Mode.ON : Mode.OFF;
         return new HeuristicsOptions(
                 commands.isEmpty() && !hasJavaCheck ? Mode.OFF : mode,
                 in.nanos(SECTION + "timeout", votes.deviceTimeoutNanos() / 2),
@@ -44,14 +51,16 @@ public record HeuristicsOptions(Mode mode, long timeoutNanos, long syncTimeoutNa
     /** Splits at blanks, except within double quotes and after a backslash. */
     private static List<String> words(String key, String command) {
         List<String> words = new ArrayList<>();
-        Matcher word = Pattern.compile("\\G((?:[^\\s\"\\\\]|\\\\.|\"(?:[^\"\\\\]|\\\\.)*+\")++)\\s*").matcher(command);
+        Matcher word = Pattern.compile("\\G((?:[^\\s\"\\\\]|\\\\.|\"(?:[^\"\\\\]|\\\\.)*+\")++)\\s*")
+                .matcher(command);
         int end = 0;
         while (word.find()) {
             words.add(word.group(1).replaceAll("\\\\([\\s\"\\\\])|\"", "$1"));
             end = word.end();
         }
         if (words.isEmpty() || end < command.length())
-            throw OptionReader.invalid("quorum." + key + " is \"" + command + "\"; name a program, and close all quotes");
+            throw OptionReader.invalid(
+                    "quorum." + key + " is \"" + command + "\"; name a program, and close all quotes");
         return List.copyOf(words);
     }
 }

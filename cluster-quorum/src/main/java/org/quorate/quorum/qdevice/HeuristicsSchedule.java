@@ -12,7 +12,9 @@ final class HeuristicsSchedule {
     private long deadline = Long.MAX_VALUE;
     private @Nullable HeuristicsResult result;
 
-    HeuristicsSchedule(HeuristicsOptions options) { this.options = options; }
+    HeuristicsSchedule(HeuristicsOptions options) {
+        this.options = options;
+    }
 
     /** Starts a run, unless heuristics are off. */
     void start(long now, boolean forView, Effects<DeviceEffect> out) {
@@ -39,10 +41,17 @@ final class HeuristicsSchedule {
         }
     }
 
-    long deadlineNanos() { return deadline; }
+    long deadlineNanos() {
+        return deadline;
+    }
 
-    boolean isRunning() { return isRunning; }
+    boolean isRunning() {
+        return isRunning;
+    }
 
     /** Returns the newest result; null if there is none. */
-    @Nullable HeuristicsResult result() { return result; }
+    @Nullable
+    HeuristicsResult result() {
+        return result;
+    }
 }

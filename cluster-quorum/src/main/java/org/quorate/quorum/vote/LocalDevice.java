@@ -19,7 +19,8 @@ import org.quorate.spi.QuorumEngine.Input;
  */
 final class LocalDevice {
     private static final long NEVER = Long.MAX_VALUE;
- private static final int FLAGS = NodeInfo.DEVICE_REGISTERED | NodeInfo.DEVICE_ALIVE | NodeInfo.DEVICE_CASTS | NodeInfo.DEVICE_MASTER_WINS;
+    private static final int FLAGS =
+            NodeInfo.DEVICE_REGISTERED | NodeInfo.DEVICE_ALIVE | NodeInfo.DEVICE_CASTS | NodeInfo.DEVICE_MASTER_WINS;
 
     private final Ballot ballot;
     private Input.@Nullable RegisterDevice registering;
@@ -41,7 +42,9 @@ final class LocalDevice {
     }
 
     /** Updates the flags of a nodeinfo that this node sent earlier, so that it cannot bring back a lost vote. */
-    int withPresentFlags(int sentFlags) { return (sentFlags & ~FLAGS) | (ballot.own().flags & FLAGS); }
+    int withPresentFlags(int sentFlags) {
+        return (sentFlags & ~FLAGS) | (ballot.own().flags & FLAGS);
+    }
 
     void viewStarted(long nowNanos, RingId newRing) {
         ringId = newRing;
@@ -118,10 +121,7 @@ final class LocalDevice {
     Optional<String> unregister(Input.UnregisterDevice request, Consumer<VoteMessage> send) {
         Optional<String> refusal = refusal(request.name());
         if (refusal.isPresent()) return refusal;
-        ballot.own()
-                .set(
-                        FLAGS,
-                        false);
+        ballot.own().set(FLAGS, false);
         deadline = NEVER;
         holding = false;
         send.accept(ballot.own().info());

@@ -52,17 +52,17 @@ final class Verdict {
         for (NodeConfig node : listed) byId.put(node.id(), new NodeVotes(node.id(), node.votes(), 0, NodeState.DEAD));
         for (Voter voter : ballot.all())
             byId.put(voter.id, new NodeVotes(voter.id, voter.votes, voter.expected, voter.state, deviceFlags(voter)));
-return List.copyOf(byId.values());
-}
+        return List.copyOf(byId.values());
+    }
 
-private static Set<DeviceFlag> deviceFlags(Voter voter) {
-Set<DeviceFlag> flags = EnumSet.noneOf(DeviceFlag.class);
-if (voter.has(NodeInfo.DEVICE_REGISTERED)) flags.add(DeviceFlag.REGISTERED);
-if (voter.has(NodeInfo.DEVICE_ALIVE)) flags.add(DeviceFlag.ALIVE);
-if (voter.has(NodeInfo.DEVICE_CASTS)) flags.add(DeviceFlag.VOTING);
-if (voter.has(NodeInfo.DEVICE_MASTER_WINS)) flags.add(DeviceFlag.MASTER_WINS);
-return flags;
-}
+    private static Set<DeviceFlag> deviceFlags(Voter voter) {
+        Set<DeviceFlag> flags = EnumSet.noneOf(DeviceFlag.class);
+        if (voter.has(NodeInfo.DEVICE_REGISTERED)) flags.add(DeviceFlag.REGISTERED);
+        if (voter.has(NodeInfo.DEVICE_ALIVE)) flags.add(DeviceFlag.ALIVE);
+        if (voter.has(NodeInfo.DEVICE_CASTS)) flags.add(DeviceFlag.VOTING);
+        if (voter.has(NodeInfo.DEVICE_MASTER_WINS)) flags.add(DeviceFlag.MASTER_WINS);
+        return flags;
+    }
 
     private static String reason(Ballot ballot, int total, List<NodeConfig> listed) {
         String count = total + " of " + votesWord(ballot.own().expected);

@@ -1,15 +1,14 @@
 package org.quorate.quorum.qdevice;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import java.util.TreeMap;
 import java.util.SplittableRandom;
-import org.quorate.RingId;
-import org.quorate.NodeId;
+import java.util.TreeMap;
 import org.quorate.NodeConfig;
-import org.quorate.spi.QuorumSettings;
+import org.quorate.NodeId;
+import org.quorate.RingId;
 import org.quorate.quorum.qdevice.wire.Algorithm;
 import org.quorate.quorum.qdevice.wire.ErrorCode;
 import org.quorate.quorum.qdevice.wire.ListedNode;
@@ -18,6 +17,7 @@ import org.quorate.quorum.qdevice.wire.MessageType;
 import org.quorate.quorum.qdevice.wire.Option;
 import org.quorate.quorum.qdevice.wire.TlsSupport;
 import org.quorate.quorum.qdevice.wire.Vote;
+import org.quorate.spi.QuorumSettings;
 
 /** A client in simulated time, and the effects that it has produced. */
 final class DeviceLab {
@@ -31,14 +31,22 @@ final class DeviceLab {
     private long now;
 
     DeviceLab(int node, String... options) {
-        client = new DeviceClient(DeviceOptions.of(settings(options), false).orElseThrow(), "prod-central", NodeId.of(node), new SplittableRandom(1));
+        client = new DeviceClient(
+                DeviceOptions.of(settings(options), false).orElseThrow(),
+                "prod-central",
+                NodeId.of(node),
+                new SplittableRandom(1));
     }
 
     /** Returns the settings of two nodes with a device, and further options as {@code key=value}. */
     static QuorumSettings settings(String... options) {
         TreeMap<String, String> all = new TreeMap<>(Map.of("device.model", "net", "device.net.host", "arbiter"));
         for (String each : options) all.put(each.split("=", 2)[0], each.split("=", 2)[1]);
-        return new QuorumSettings(NodeId.of(1), List.of(NodeConfig.of(1, "a", "10.0.0.1"), NodeConfig.of(2, "b", "10.0.0.2")), all, Map.of());
+        return new QuorumSettings(
+                NodeId.of(1),
+                List.of(NodeConfig.of(1, "a", "10.0.0.1"), NodeConfig.of(2, "b", "10.0.0.2")),
+                all,
+                Map.of());
     }
 
     /** Returns a quorate node that has sent its first message. */
@@ -63,22 +71,36 @@ final class DeviceLab {
     }
 
     List<DeviceEffect> offer(TlsSupport tls) {
-        return receive(reply(MessageType.PREINIT_REPLY).with(Option.TLS, tls).with(Option.CLIENT_CERTIFICATE_REQUIRED, true));
+        return receive(
+                reply(MessageType.PREINIT_REPLY).with(Option.TLS, tls).with(Option.CLIENT_CERTIFICATE_REQUIRED, true));
     }
 
     void answerInit(ErrorCode error) {
-        receive(reply(MessageType.INIT_REPLY).with(Option.ERROR, error).with(Option.MAX_REQUEST_BYTES, Message.MAX_BYTES).with(Option.SUPPORTED_OPTIONS, Option.CODES).with(Option.SUPPORTED_ALGORITHMS, List.of(Algorithm.values())));
+        receive(reply(MessageType.INIT_REPLY)
+                .with(Option.ERROR, error)
+                .with(Option.MAX_REQUEST_BYTES, Message.MAX_BYTES)
+                .with(Option.SUPPORTED_OPTIONS, Option.CODES)
+                .with(Option.SUPPORTED_ALGORITHMS, List.of(Algorithm.values())));
     }
 
-    Message reply(MessageType type) { return Message.of(type).with(Option.SEQUENCE, sent.getLast().get(Option.SEQUENCE)); }
+    Message reply(MessageType type) {
+        return Message.of(type).with(Option.SEQUENCE, sent.getLast().get(Option.SEQUENCE));
+    }
 
     List<DeviceEffect> vote(Vote vote, RingId ring) {
-        return receive(Message.of(MessageType.VOTE_INFO).with(Option.SEQUENCE, 1).with(Option.VOTE, vote).with(Option.RING, ring));
+        return receive(Message.of(MessageType.VOTE_INFO)
+                .with(Option.SEQUENCE, 1)
+                .with(Option.VOTE, vote)
+                .with(Option.RING, ring));
     }
 
-    List<DeviceEffect> finishHeuristics(boolean passed) { return step(new DeviceInput.HeuristicsDone(lastRun, passed)); }
+    List<DeviceEffect> finishHeuristics(boolean passed) {
+        return step(new DeviceInput.HeuristicsDone(lastRun, passed));
+    }
 
-    List<DeviceEffect> receive(Message message) { return step(new DeviceInput.Received(Message.decode(message.encode()))); }
+    List<DeviceEffect> receive(Message message) {
+        return step(new DeviceInput.Received(Message.decode(message.encode())));
+    }
 
     List<DeviceEffect> step(DeviceInput input) {
         effects.clear();

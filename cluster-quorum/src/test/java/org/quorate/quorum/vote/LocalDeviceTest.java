@@ -1,15 +1,14 @@
 package org.quorate.quorum.vote;
 
-import org.quorate.NodeId;
-import org.quorate.spi.QuorumSettings;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.quorum.sim.SimulatedCluster.Order;
 import org.quorate.quorum.vote.VoteCluster.Heard;
@@ -19,6 +18,7 @@ import org.quorate.quorum.vote.wire.VoteMessage;
 import org.quorate.quorum.vote.wire.VoteMessage.Decoded;
 import org.quorate.spi.QuorumEngine.Effect;
 import org.quorate.spi.QuorumEngine.Input;
+import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState.Flag;
 import org.quorate.testkit.Json;
 
@@ -71,13 +71,19 @@ class LocalDeviceTest {
     void anEarlierMessageOfThisNodeDoesNotBringBackALostVote() {
         NodeId self = NodeId.of(1);
         RingId ring = new RingId(1, 5);
-        VoteEngine engine = new VoteEngine(new QuorumSettings(self, VoteCluster.nodes(1, 1), new TreeMap<>(OPTIONS), Map.of()));
+        VoteEngine engine =
+                new VoteEngine(new QuorumSettings(self, VoteCluster.nodes(1, 1), new TreeMap<>(OPTIONS), Map.of()));
         int voting = NodeInfo.DEVICE_REGISTERED | NodeInfo.DEVICE_ALIVE | NodeInfo.DEVICE_CASTS;
         VoteMessage registered = new DeviceRegister(true, NAME);
         VoteMessage earlier = new NodeInfo(1, 1, 3, voting);
-        for (Input input : List.of(new Input.ViewStarted(ring, List.of(self), List.of(self)), new Input.RegisterDevice(NAME),
-                new Input.Message(self, registered.function(), registered.encode()), new Input.PollDevice(NAME, ring, true), new Input.PollDevice(NAME, ring, false),
-                new Input.Message(self, earlier.function(), earlier.encode()), new Input.SyncDone())) engine.step(0, input, effect -> {});
+        for (Input input : List.of(
+                new Input.ViewStarted(ring, List.of(self), List.of(self)),
+                new Input.RegisterDevice(NAME),
+                new Input.Message(self, registered.function(), registered.encode()),
+                new Input.PollDevice(NAME, ring, true),
+                new Input.PollDevice(NAME, ring, false),
+                new Input.Message(self, earlier.function(), earlier.encode()),
+                new Input.SyncDone())) engine.step(0, input, effect -> {});
         assertThat(engine.state().totalVotes()).isEqualTo(1);
     }
 

@@ -87,7 +87,7 @@ public final class TokenFile {
     }
 
     /** Creates a token with a {@link #subject}. */
-public synchronized JoinToken issue(Duration life, String subject) {
+    public synchronized JoinToken issue(Duration life, String subject) {
         if (life.compareTo(Duration.ofSeconds(1)) < 0 || life.compareTo(LONGEST_LIFE) > 0)
             throw new ClusterException(
                     Code.REFUSED, "a token is valid for 1 s to " + LONGEST_LIFE.toDays() + " days, not for " + life);

@@ -231,13 +231,13 @@ public final class JoinConnection implements AutoCloseable {
     }
 
     /** Waits for a message of {@code type}; any other one is an {@link InvalidMessage}. */
-public <M extends JoinMessage> M receive(Class<M> type) throws IOException {
-JoinMessage message = receive();
-if (!type.isInstance(message)) throw new InvalidMessage("unexpected message");
-return type.cast(message);
-}
+    public <M extends JoinMessage> M receive(Class<M> type) throws IOException {
+        JoinMessage message = receive();
+        if (!type.isInstance(message)) throw new InvalidMessage("unexpected message");
+        return type.cast(message);
+    }
 
-/** Ends the output, so that the peer receives all of it. */
+    /** Ends the output, so that the peer receives all of it. */
     public void end() throws IOException {
         tls.shutdownOutput();
     }

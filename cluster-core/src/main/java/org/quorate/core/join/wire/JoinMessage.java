@@ -159,17 +159,17 @@ public sealed interface JoinMessage {
      *
      * @param request PKCS#10 in Base64
      */
-record Certify(String request) implements JoinMessage {}
+    record Certify(String request) implements JoinMessage {}
 
-/**
+    /**
      * The arbiter's answer to {@link Certify}.
      *
      * @param authority the certificate of the arbiter's authority in PEM
      * @param certificate the cluster's certificate in PEM
      */
-record Certified(String authority, String certificate) implements JoinMessage {}
+    record Certified(String authority, String certificate) implements JoinMessage {}
 
-/** Requests the current configuration and key. */
+    /** Requests the current configuration and key. */
     record Renew() implements JoinMessage {}
 
     /**

@@ -79,8 +79,9 @@ public final class JoinMessageCodec {
             case "admitted" -> admitted(in);
             case "finished" -> new JoinMessage.Finished(in.isTrue("joined"));
             case "certify" -> new JoinMessage.Certify(in.string("request", REQUEST_CHARS));
-case "certified" -> new JoinMessage.Certified(in.string("authority", PEM_CHARS), in.string("certificate", PEM_CHARS));
-case "renew" -> new JoinMessage.Renew();
+            case "certified" ->
+                new JoinMessage.Certified(in.string("authority", PEM_CHARS), in.string("certificate", PEM_CHARS));
+            case "renew" -> new JoinMessage.Renew();
             case "current" ->
                 new JoinMessage.Current(
                         in.string("conf", CONF_CHARS),
@@ -157,9 +158,11 @@ case "renew" -> new JoinMessage.Renew();
                     .with("retryAfterMillis", m.retryAfterMillis());
         if (message instanceof JoinMessage.Finished m)
             return out.with("is", "finished").with("joined", m.joined());
-        if (message instanceof JoinMessage.Certify m) return out.with("is", "certify").with("request", m.request());
-if (message instanceof JoinMessage.Certified m) return out.with("is", "certified").with("authority", m.authority()).with("certificate", m.certificate());
-return out.with("is", "renew");
+        if (message instanceof JoinMessage.Certify m)
+            return out.with("is", "certify").with("request", m.request());
+        if (message instanceof JoinMessage.Certified m)
+            return out.with("is", "certified").with("authority", m.authority()).with("certificate", m.certificate());
+        return out.with("is", "renew");
     }
 
     private static int format(JsonObject in) throws Malformed {

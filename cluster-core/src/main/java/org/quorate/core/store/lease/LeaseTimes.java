@@ -34,7 +34,7 @@ public record LeaseTimes(long tokenNanos, long gapNanos, long leaseNanos) {
         if (!config.quorumOptions().containsKey("device.model")) return 0;
         String millis = config.quorumOptions().getOrDefault("device.timeout", "");
         long timeout = millis.matches("[0-9]{1,10}") ? Long.parseLong(millis) : 10_000;
- return Math.max(SECOND, timeout * 800_000) * 3 / 2; // one and a half heartbeats
+        return Math.max(SECOND, timeout * 800_000) * 3 / 2; // one and a half heartbeats
     }
 
     /** Returns W, how long the others wait. It outlasts the lease if one clock is 2 % slow and another 2 % fast. */

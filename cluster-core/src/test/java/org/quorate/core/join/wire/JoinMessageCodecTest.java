@@ -37,7 +37,9 @@ class JoinMessageCodecTest {
                 new JoinMessage.Commit(List.of(new ProbeReport("apple", 3, true, false, -1, 65_535))),
                 new JoinMessage.Finished(true),
                 new JoinMessage.Finished(false),
-                new JoinMessage.Renew(), new JoinMessage.Certify("request"), new JoinMessage.Certified("authority", "certificate"),
+                new JoinMessage.Renew(),
+                new JoinMessage.Certify("request"),
+                new JoinMessage.Certified("authority", "certificate"),
                 new JoinMessage.Refused(JoinRefusal.TRY_LATER, "later", 1500, findings));
     }
 

@@ -1,28 +1,27 @@
 package org.quorate.quorum.qdevice.io;
 
-import java.util.List;
-import java.util.Objects;
-import java.util.Arrays;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.io.IOException;
 import java.io.DataInputStream;
 import java.io.EOFException;
-import java.net.Socket;
+import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Inet4Address;
+import java.net.Socket;
 import java.nio.ByteBuffer;
-import org.quorate.quorum.qdevice.DeviceOptions;
-import org.quorate.quorum.qdevice.DeviceInput;
-import org.quorate.quorum.qdevice.wire.Message;
-
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.quorate.quorum.qdevice.DeviceInput;
+import org.quorate.quorum.qdevice.DeviceOptions;
+import org.quorate.quorum.qdevice.wire.Message;
 
 /**
  * One TCP connection to the arbiter. No method blocks: operations run in order on one thread, and a second one reads. A frame is read only on request, so the arbiter cannot flood the event loop, and TLS starts at the right byte. Thread-safe.
@@ -31,7 +30,9 @@ final class ArbiterConnection {
     private static final int MAX_WAITING_OPERATIONS = 256;
     private static final String CHECK_NETWORK = "check the arbiter and the network";
 
-    private interface Operation { void run() throws IOException, InterruptedException; }
+    private interface Operation {
+        void run() throws IOException, InterruptedException;
+    }
 
     private final Consumer<DeviceInput> listener;
     private final ExecutorService writer;
@@ -49,7 +50,8 @@ final class ArbiterConnection {
     }
 
     private static ExecutorService oneThread(ThreadFactory threads) {
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_OPERATIONS), threads);
+        return new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_OPERATIONS), threads);
     }
 
     void connect(DeviceOptions options) {
@@ -62,7 +64,9 @@ final class ArbiterConnection {
     /** Tries the addresses of the host in turn. They share the timeout. */
     private void open(DeviceOptions options) throws IOException {
         List<InetAddress> addresses = Stream.of(InetAddress.getAllByName(options.host()))
-                .filter(each -> options.ipVersion() == 0 || options.ipVersion() == (each instanceof Inet4Address ? 4 : 6)).toList();
+                .filter(each ->
+                        options.ipVersion() == 0 || options.ipVersion() == (each instanceof Inet4Address ? 4 : 6))
+                .toList();
         IOException failure = new IOException("it has no IPv" + options.ipVersion() + " address");
         for (InetAddress address : addresses) {
             plain = new Socket();
@@ -81,7 +85,9 @@ final class ArbiterConnection {
         throw failure;
     }
 
-    void send(Message message) { submit(writer, () -> socket.getOutputStream().write(message.encode())); }
+    void send(Message message) {
+        submit(writer, () -> socket.getOutputStream().write(message.encode()));
+    }
 
     void startTls(Credentials credentials) {
         submit(writer, () -> {
@@ -91,7 +97,9 @@ final class ArbiterConnection {
     }
 
     /** Reads one frame, after all earlier operations. */
-    void readNext() { submit(writer, () -> submit(reader, this::read)); }
+    void readNext() {
+        submit(writer, () -> submit(reader, this::read));
+    }
 
     private void read() throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());

@@ -1,44 +1,45 @@
 package org.quorate.quorum.qdevice.io;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.List;
-import java.util.Optional;
-import java.util.Base64;
-import java.util.Collections;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Path;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.security.KeyStore;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.PrivateKey;
+import java.security.KeyStore;
 import java.security.KeyStoreException;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The certificates for the arbiter. They are read for each connection, so they can be replaced while the node runs. Thread-safe. */
 final class Credentials {
     private static final Path DEBIAN_DIRECTORY = Path.of("/etc/corosync/qdevice/net/nssdb");
     private static final String AUTHORITY = "ca.pem";
-private static final String CERTIFICATE = "client.pem";
-private static final String KEY = "client.key";
+    private static final String CERTIFICATE = "client.pem";
+    private static final String KEY = "client.key";
     private static final String BUNDLE = "qdevice-net-node.p12";
     /** Every arbiter has this name. Its authority also signs the certificates of clusters, which must not pass for it. */
     private static final String ARBITER_NAME = "CN=Qnetd Server";
+
     private static final Pattern PEM_KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END");
     private static final char[] NO_PASSWORD = {};
 
@@ -49,7 +50,8 @@ private static final String KEY = "client.key";
     private record Loaded(List<ByteBuffer> files, SSLContext context) {}
 
     Credentials(Optional<Path> dataDir) {
-        directories = Stream.concat(dataDir.map(each -> each.resolve("qdevice")).stream(), Stream.of(DEBIAN_DIRECTORY)).toList();
+        directories = Stream.concat(dataDir.map(each -> each.resolve("qdevice")).stream(), Stream.of(DEBIAN_DIRECTORY))
+                .toList();
     }
 
     /** Performs the TLS handshake on {@code plain}, and checks that the peer is the arbiter. Blocks. */
@@ -75,7 +77,8 @@ private static final String KEY = "client.key";
     }
 
     /** Decrypting a PKCS#12 file of NSS takes seconds of processor time. If an attempt to connect times out meanwhile, the next one uses the result. */
-    private SSLContext cachedContext(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+    private SSLContext cachedContext(Path directory)
+            throws IOException, GeneralSecurityException, InterruptedException {
         lock.lockInterruptibly();
         try {
             List<ByteBuffer> files = new ArrayList<>();
@@ -95,7 +98,8 @@ private static final String KEY = "client.key";
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(own, NO_PASSWORD);
         KeyStore trusted = emptyStore();
-        for (Certificate authority : authorities(directory, own)) trusted.setCertificateEntry("ca-" + trusted.size(), authority);
+        for (Certificate authority : authorities(directory, own))
+            trusted.setCertificateEntry("ca-" + trusted.size(), authority);
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
@@ -110,7 +114,9 @@ private static final String KEY = "client.key";
             Certificate[] chain = certificates(directory.resolve(CERTIFICATE));
             Matcher pem = PEM_KEY.matcher(Files.readString(directory.resolve(KEY)));
             if (!pem.find()) throw new KeyStoreException(KEY + " is not an unencrypted PKCS#8 key in PEM format");
-            PrivateKey key = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
+            PrivateKey key = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm())
+                    .generatePrivate(
+                            new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
             store.setKeyEntry("client", key, NO_PASSWORD, chain);
         } else if (Files.exists(directory.resolve(BUNDLE))) {
             try (InputStream in = Files.newInputStream(directory.resolve(BUNDLE))) {
@@ -120,7 +126,8 @@ private static final String KEY = "client.key";
         return store;
     }
 
-    private static List<Certificate> authorities(Path directory, KeyStore own) throws IOException, GeneralSecurityException {
+    private static List<Certificate> authorities(Path directory, KeyStore own)
+            throws IOException, GeneralSecurityException {
         if (Files.exists(directory.resolve(AUTHORITY))) return List.of(certificates(directory.resolve(AUTHORITY)));
         for (String alias : Collections.list(own.aliases())) {
             Certificate[] chain = own.getCertificateChain(alias);
@@ -131,7 +138,9 @@ private static final String KEY = "client.key";
 
     private static Certificate[] certificates(Path file) throws IOException, GeneralSecurityException {
         try (InputStream in = Files.newInputStream(file)) {
-            Certificate[] all = CertificateFactory.getInstance("X.509").generateCertificates(in).toArray(Certificate[]::new);
+            Certificate[] all = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(in)
+                    .toArray(Certificate[]::new);
             if (all.length == 0) throw new KeyStoreException(file.getFileName() + " contains no certificate");
             return all;
         }

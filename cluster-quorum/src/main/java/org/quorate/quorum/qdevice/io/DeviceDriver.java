@@ -4,18 +4,18 @@ import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.quorate.RingId;
 import org.quorate.NodeId;
 import org.quorate.QuorumDeviceStatus;
-import org.quorate.engine.Engine;
+import org.quorate.RingId;
 import org.quorate.engine.Effects;
-import org.quorate.spi.QuorumHost;
-import org.quorate.quorum.qdevice.DeviceOptions;
-import org.quorate.quorum.qdevice.DeviceInput;
-import org.quorate.quorum.qdevice.DeviceEffect;
+import org.quorate.engine.Engine;
 import org.quorate.quorum.qdevice.DeviceClient;
+import org.quorate.quorum.qdevice.DeviceEffect;
+import org.quorate.quorum.qdevice.DeviceInput;
+import org.quorate.quorum.qdevice.DeviceOptions;
+import org.quorate.spi.QuorumHost;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs a {@link DeviceClient}, and performs all its effects except the polls. Confined to the event loop. */
 final class DeviceDriver implements Engine<DeviceInput, DeviceEffect.Poll> {
@@ -26,12 +26,14 @@ final class DeviceDriver implements Engine<DeviceInput, DeviceEffect.Poll> {
     private final QuorumHost host;
     private final HeuristicsRunner heuristics;
     private final DeviceClient client;
-private final Credentials credentials;
+    private final Credentials credentials;
     /** Inputs from other threads. Each is taken by the tick that follows its arrival. */
     private final ArrayDeque<DeviceInput> inbox = new ArrayDeque<>();
+
     private @Nullable ArbiterConnection connection;
     /** Identifies the present connection. */
     private long disconnects;
+
     private String logged;
 
     DeviceDriver(DeviceOptions options, NodeId self, QuorumHost host, HeuristicsRunner heuristics) {
@@ -39,19 +41,24 @@ private final Credentials credentials;
         this.self = self;
         this.host = host;
         this.heuristics = heuristics;
-this.credentials = new Credentials(host.dataDir());
+        this.credentials = new Credentials(host.dataDir());
         this.client = new DeviceClient(options, host.config().clusterName(), self, new SplittableRandom());
         this.logged = client.status().message();
     }
 
-    DeviceOptions options() { return options; }
+    DeviceOptions options() {
+        return options;
+    }
 
-    QuorumDeviceStatus status() { return client.status(); }
+    QuorumDeviceStatus status() {
+        return client.status();
+    }
 
     @Override
     public void step(long now, DeviceInput input, Effects<DeviceEffect.Poll> out) {
         client.step(now, input, effect -> perform(effect, out));
-        if (input instanceof DeviceInput.Connected || input instanceof DeviceInput.Received) later(ArbiterConnection::readNext);
+        if (input instanceof DeviceInput.Connected || input instanceof DeviceInput.Received)
+            later(ArbiterConnection::readNext);
     }
 
     @Override
@@ -62,7 +69,9 @@ this.credentials = new Credentials(host.dataDir());
     }
 
     @Override
-    public long deadlineNanos() { return inbox.isEmpty() ? client.deadlineNanos() : 0; }
+    public long deadlineNanos() {
+        return inbox.isEmpty() ? client.deadlineNanos() : 0;
+    }
 
     private void perform(DeviceEffect effect, Effects<DeviceEffect.Poll> out) {
         if (effect instanceof DeviceEffect.Poll poll) out.add(poll);
@@ -73,7 +82,9 @@ this.credentials = new Credentials(host.dataDir());
         else if (effect instanceof DeviceEffect.Disconnect) disconnect();
         else if (effect instanceof DeviceEffect.CancelHeuristics) heuristics.cancel();
         else if (effect instanceof DeviceEffect.RunHeuristics run)
-            heuristics.run(options.heuristics().commands(), passed -> host.execute(() -> inbox.add(new DeviceInput.HeuristicsDone(run.run(), passed))));
+            heuristics.run(
+                    options.heuristics().commands(),
+                    passed -> host.execute(() -> inbox.add(new DeviceInput.HeuristicsDone(run.run(), passed))));
     }
 
     /** Uses the connection after the store has received the votes so far: a message may confirm that one is lost. */
@@ -84,9 +95,11 @@ this.credentials = new Credentials(host.dataDir());
 
     private void connect() {
         long number = disconnects;
-        connection = new ArbiterConnection(task -> host.newThread("qdevice", task), input -> host.execute(() -> {
-            if (number == disconnects) inbox.add(input);
-        }));
+        connection = new ArbiterConnection(
+                task -> host.newThread("qdevice", task),
+                input -> host.execute(() -> {
+                    if (number == disconnects) inbox.add(input);
+                }));
         connection.connect(options);
     }
 

@@ -1,18 +1,17 @@
 package org.quorate.quorum.qdevice.io;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.quorate.Heuristics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.quorate.Heuristics;
-
-import java.util.concurrent.ThreadFactory;
 
 /** Runs the programs and the application's check at the same time. Uses one thread, even if a check hangs. Not thread-safe. */
 final class HeuristicsRunner {
@@ -24,7 +23,14 @@ final class HeuristicsRunner {
 
     HeuristicsRunner(Heuristics check, ThreadFactory threads) {
         this.check = check;
-        this.thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), threads, new ThreadPoolExecutor.DiscardOldestPolicy());
+        this.thread = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(1),
+                threads,
+                new ThreadPoolExecutor.DiscardOldestPolicy());
     }
 
     /** Ends the previous run and starts another. {@code result} receives whether everything has passed. */
@@ -37,7 +43,10 @@ final class HeuristicsRunner {
         List<Process> processes = new ArrayList<>();
         try {
             for (List<String> command : commands) {
-                Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+                Process process = new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
                 processes.add(process);
                 process.getOutputStream().close();
             }
@@ -56,9 +65,11 @@ final class HeuristicsRunner {
     /** Completes at the first failure, because the cluster may be waiting. */
     private static Future<Boolean> allSucceed(List<Process> processes) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        CompletableFuture<?>[] exits = processes.stream().map(process -> process.onExit().thenRun(() -> {
-            if (process.exitValue() != 0) result.complete(false);
-        })).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] exits = processes.stream()
+                .map(process -> process.onExit().thenRun(() -> {
+                    if (process.exitValue() != 0) result.complete(false);
+                }))
+                .toArray(CompletableFuture<?>[]::new);
         Future<?> unused = CompletableFuture.allOf(exits).thenRun(() -> result.complete(true));
         return result;
     }
@@ -70,7 +81,11 @@ final class HeuristicsRunner {
     }
 
     /** Interrupts the check and kills the programs. */
-    void cancel() { running.cancel(true); }
+    void cancel() {
+        running.cancel(true);
+    }
 
-    void close() { thread.shutdownNow(); }
+    void close() {
+        thread.shutdownNow();
+    }
 }

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.quorate.NodeId;
-import org.quorate.NodeConfig;
 import org.quorate.ClusterException;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
 import org.quorate.engine.Effects;
-import org.quorate.spi.QuorumHost;
+import org.quorate.quorum.qdevice.DeviceEffect;
+import org.quorate.quorum.qdevice.DeviceInput;
+import org.quorate.quorum.qdevice.DeviceOptions;
+import org.quorate.quorum.qdevice.wire.ListedNode;
 import org.quorate.spi.QuorumEngine;
+import org.quorate.spi.QuorumHost;
 import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState;
-import org.quorate.quorum.qdevice.DeviceOptions;
-import org.quorate.quorum.qdevice.DeviceInput;
-import org.quorate.quorum.qdevice.DeviceEffect;
-import org.quorate.quorum.qdevice.wire.ListedNode;
 
 /**
  * Votequorum together with the quorum device that its settings name, if any. Starts, replaces and stops the device when the settings change, and passes memberships and votes between the two. Confined to the event loop.
@@ -24,9 +24,14 @@ import org.quorate.quorum.qdevice.wire.ListedNode;
 public final class QuorumWithDevice implements QuorumEngine {
     /** The name that corosync-qdevice registers. All nodes need the same. */
     private static final String NAME = "Qdevice";
+
     private static final Input.Request REGISTER = new Input.RegisterDevice(NAME);
 
-    private enum Registration { NONE, REQUESTED, DONE }
+    private enum Registration {
+        NONE,
+        REQUESTED,
+        DONE
+    }
 
     private final QuorumEngine votes;
     private final QuorumHost host;
@@ -40,6 +45,7 @@ public final class QuorumWithDevice implements QuorumEngine {
     private boolean isBeforeTurn;
     /** The newest poll, until votequorum has received it. */
     private DeviceEffect.@Nullable Poll poll;
+
     private QuorumState state;
 
     /** Adds the device to {@code votes}. It holds no resources before its first membership. */
@@ -49,7 +55,8 @@ public final class QuorumWithDevice implements QuorumEngine {
         this.settings = settings;
         this.wanted = usableOptions(settings, host);
         this.state = votes.state();
-        this.heuristics = new HeuristicsRunner(host.heuristics().orElse(() -> true), task -> host.newThread("heuristics", task));
+        this.heuristics =
+                new HeuristicsRunner(host.heuristics().orElse(() -> true), task -> host.newThread("heuristics", task));
         host.onClose(this::close);
     }
 
@@ -61,13 +68,25 @@ public final class QuorumWithDevice implements QuorumEngine {
         }
     }
 
-    @Override public OptionalInt service() { return votes.service(); }
+    @Override
+    public OptionalInt service() {
+        return votes.service();
+    }
 
-    @Override public QuorumState state() { return state; }
+    @Override
+    public QuorumState state() {
+        return state;
+    }
 
-    @Override public boolean isReadyForDecision() { return votes.isReadyForDecision(); }
+    @Override
+    public boolean isReadyForDecision() {
+        return votes.isReadyForDecision();
+    }
 
-    @Override public Map<String, Long> counters() { return votes.counters(); }
+    @Override
+    public Map<String, Long> counters() {
+        return votes.counters();
+    }
 
     @Override
     public long deadlineNanos() {
@@ -126,7 +145,11 @@ public final class QuorumWithDevice implements QuorumEngine {
 
     private void settle(long now, Effects<Effect> out) {
         if (device != null)
-            stepDevice(now, new DeviceInput.Configured(listed(settings.nodes().stream().map(NodeConfig::id)), host.config().configVersion()));
+            stepDevice(
+                    now,
+                    new DeviceInput.Configured(
+                            listed(settings.nodes().stream().map(NodeConfig::id)),
+                            host.config().configVersion()));
         DeviceEffect.Poll newest = poll;
         if (newest != null && !isBeforeTurn) {
             poll = null;
@@ -163,7 +186,13 @@ public final class QuorumWithDevice implements QuorumEngine {
     }
 
     private DeviceInput decision() {
-        return new DeviceInput.Decided(state.isQuorate(), state.votes().stream().map(each -> ListedNode.of(each.node().value(), ListedNode.State.valueOf(each.state().name()))).toList());
+        return new DeviceInput.Decided(
+                state.isQuorate(),
+                state.votes().stream()
+                        .map(each -> ListedNode.of(
+                                each.node().value(),
+                                ListedNode.State.valueOf(each.state().name())))
+                        .toList());
     }
 
     private static List<ListedNode> listed(Stream<NodeId> nodes) {
@@ -175,4 +204,3 @@ public final class QuorumWithDevice implements QuorumEngine {
         heuristics.close();
     }
 }
-

@@ -1,32 +1,33 @@
 package org.quorate.quorum.qdevice.io;
 
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.io.IOException;
-import java.net.Socket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.quorate.interop.RequiresCorosync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.interop.RequiresCorosync;
 import org.quorate.quorum.qnetd.Certificates;
 
 @RequiresCorosync // for openssl
 class CredentialsTest {
     private static Certificates authority;
 
-    @TempDir Path dataDir;
+    @TempDir
+    Path dataDir;
 
     @BeforeAll
     static void createAuthority(@TempDir Path folder) {
@@ -47,7 +48,8 @@ class CredentialsTest {
         copy("shop.pem", "ca.pem");
         assertThatThrownBy(() -> handshake(credentials, Certificates.SERVER)).hasMessageContaining("PKIX");
         copy("shop.pem", "client.key");
-        assertThatThrownBy(() -> handshake(credentials, Certificates.SERVER)).hasMessageContainingAll(dataDir.toString(), "client.key is not");
+        assertThatThrownBy(() -> handshake(credentials, Certificates.SERVER))
+                .hasMessageContainingAll(dataDir.toString(), "client.key is not");
     }
 
     private Credentials install() throws IOException {
@@ -59,14 +61,20 @@ class CredentialsTest {
     }
 
     private void copy(String from, String to) throws IOException {
-        Files.copy(authority.folder().resolve(from), dataDir.resolve("qdevice").resolve(to), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+                authority.folder().resolve(from),
+                dataDir.resolve("qdevice").resolve(to),
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Returns the name by which the server knows the client. */
     private static String handshake(Credentials credentials, String serverName) throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         ExecutorService thread = Executors.newSingleThreadExecutor();
-        try (ServerSocket server = authority.context(serverName, false).getServerSocketFactory().createServerSocket(0, 1, loopback);
+        try (ServerSocket server = authority
+                        .context(serverName, false)
+                        .getServerSocketFactory()
+                        .createServerSocket(0, 1, loopback);
                 Socket plain = new Socket(loopback, server.getLocalPort())) {
             Future<String> client = thread.submit(() -> {
                 try (SSLSocket accepted = (SSLSocket) server.accept()) {
@@ -81,4 +89,3 @@ class CredentialsTest {
         }
     }
 }
-

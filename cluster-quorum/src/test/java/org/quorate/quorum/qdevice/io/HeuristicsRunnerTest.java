@@ -1,24 +1,29 @@
 package org.quorate.quorum.qdevice.io;
 
-import java.util.List;
-import java.util.function.Predicate;
-import java.util.concurrent.CompletableFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.interop.Await;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 @DisabledOnOs(OS.WINDOWS)
 class HeuristicsRunnerTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @ParameterizedTest
-    @CsvSource({"true,true,true,true", "false,true,true,false", "true,sleep 600,false,false", "true,true,/no/such/program,false"})
+    @CsvSource({
+        "true,true,true,true",
+        "false,true,true,false",
+        "true,sleep 600,false,false",
+        "true,true,/no/such/program,false"
+    })
     void passesOnlyIfEverythingDoes(boolean check, String first, String second, boolean passes) {
         HeuristicsRunner runner = new HeuristicsRunner(() -> check, Thread::new);
         try {
@@ -35,8 +40,14 @@ class HeuristicsRunnerTest {
         HeuristicsRunner runner = new HeuristicsRunner(() -> true, Thread::new);
         try {
             runner.run(List.of(List.of("sh", "-c", "sleep 601 & wait")), passed -> {});
-            Predicate<ProcessHandle> sleeps = each -> each.info().commandLine().orElse("").endsWith("sleep 601");
-            ProcessHandle child = Await.value(LIMIT, "the child runs", () -> "", () -> ProcessHandle.current().descendants().filter(sleeps).findAny(), each -> true);
+            Predicate<ProcessHandle> sleeps =
+                    each -> each.info().commandLine().orElse("").endsWith("sleep 601");
+            ProcessHandle child = Await.value(
+                    LIMIT,
+                    "the child runs",
+                    () -> "",
+                    () -> ProcessHandle.current().descendants().filter(sleeps).findAny(),
+                    each -> true);
             runner.cancel();
             Await.until(LIMIT, "the child has ended", () -> "", () -> !sleeps.test(child));
         } finally {
@@ -44,4 +55,3 @@ class HeuristicsRunnerTest {
         }
     }
 }
-
