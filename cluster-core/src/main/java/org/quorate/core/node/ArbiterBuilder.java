@@ -1,6 +1,5 @@
 package org.quorate.core.node;
 
-import org.quorate.core.system.SystemHost;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -8,6 +7,7 @@ import org.quorate.Arbiter;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.SystemHost;
 
 /** Collects the settings of an arbiter. */
 final class ArbiterBuilder implements Arbiter.Builder {
@@ -57,8 +57,13 @@ final class ArbiterBuilder implements Arbiter.Builder {
 
     private InetSocketAddress local(int number) {
         if (address.isEmpty()) return new InetSocketAddress(number);
-        return new SystemHost().resolve(address.get()).stream().findFirst().map(found -> new InetSocketAddress(found, number)).orElseThrow(() -> new ClusterException(
-                    Code.ADDRESS_NOT_LOCAL, "cannot resolve " + address.get() + "; use an address of this host"));
+        return new SystemHost()
+                .resolve(address.get()).stream()
+                        .findFirst()
+                        .map(found -> new InetSocketAddress(found, number))
+                        .orElseThrow(() -> new ClusterException(
+                                Code.ADDRESS_NOT_LOCAL,
+                                "cannot resolve " + address.get() + "; use an address of this host"));
     }
 
     private static int checked(int port) {

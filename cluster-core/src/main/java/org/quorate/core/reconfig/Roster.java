@@ -172,7 +172,7 @@ return nodes.values().stream().map(Entry::pem).toList();
                 .withStrings(
                         "retired_ids", retiredIds.stream().map(String::valueOf).toList())
                 .withStrings("revoked", revoked);
-device.ifPresent(sealed -> json.with("device", sealed.json()));
+device.ifPresent(it -> json.with("device", it.json()));
 return json.text();
     }
 
