@@ -17,12 +17,12 @@ final class Init {
     /** Returns what is wrong with the message, or {@link ErrorCode#NONE}. The precedence is that of corosync-qnetd. */
     static ErrorCode check(Message init, Session session) {
         ErrorCode error = session.clusterName.isEmpty() ? ErrorCode.PREINIT_REQUIRED : ErrorCode.NONE;
-        if (session.isAdmitted) error = ErrorCode.UNEXPECTED_MESSAGE;
         if (error == ErrorCode.NONE && !init.has(Option.NODE_ID, Option.RING)) error = ErrorCode.OPTION_MISSING;
         if (error == ErrorCode.NONE && !init.has(Option.HEARTBEAT_MILLIS)) error = ErrorCode.OPTION_MISSING;
         else if (!Session.isValidHeartbeat(init.find(Option.HEARTBEAT_MILLIS))) error = ErrorCode.INVALID_HEARTBEAT;
         if (error == ErrorCode.NONE && !init.has(Option.TIE_BREAKER, Option.ALGORITHM))
             error = ErrorCode.OPTION_MISSING;
+        if (error == ErrorCode.NONE && session.isAdmitted) error = ErrorCode.DUPLICATE_NODE_ID;
         return init.find(Option.ALGORITHM) == Algorithm.UNKNOWN ? ErrorCode.UNSUPPORTED_ALGORITHM : error;
     }
 

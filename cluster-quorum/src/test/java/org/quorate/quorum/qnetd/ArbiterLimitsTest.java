@@ -69,7 +69,7 @@ class ArbiterLimitsTest {
     void aConnectionCannotChangeItsIdentity() {
         arbiter.connect()
                 .send(Requests.preinit("own"), Requests.init(3), Requests.preinit("bystander"), Requests.init(4));
-        assertThat(arbiter.refusals).containsExactly("UNEXPECTED_MESSAGE", "UNEXPECTED_MESSAGE");
+        assertThat(arbiter.refusals).containsExactly("UNEXPECTED_MESSAGE", "DUPLICATE_NODE_ID");
     }
 
     @Test

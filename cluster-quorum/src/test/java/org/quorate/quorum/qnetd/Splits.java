@@ -68,7 +68,11 @@ final class Splits {
                 else
                     switch (random.nextInt(14)) {
                         case 0 -> cluster.disconnect(id);
-                        case 1 -> cluster.send(id, Requests.heuristics(HeuristicsResult.values()[random.nextInt(2)]));
+                        case 1 ->
+                            cluster.send(
+                                    id,
+                                    Requests.heuristics(
+                                            random.nextBoolean() ? HeuristicsResult.PASS : HeuristicsResult.FAIL));
                         case 2 -> cluster.send(id, Requests.quorum(partOf(id, split)));
                         case 3 -> cluster.send(id, Requests.of(MessageType.ASK_FOR_VOTE));
                         case 4, 5, 6 -> cluster.report(id, ring, partOf(id, split));

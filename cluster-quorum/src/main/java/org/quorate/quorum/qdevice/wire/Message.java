@@ -120,7 +120,7 @@ public final class Message {
                     throw new Option.InvalidException(field.option() + " is repeated");
                 fields.add(field);
             });
-            return new Decoded.Ok(new Message(MessageType.values()[type], fields));
+            return new Decoded.Ok(new Message(MessageType.BY_CODE.get(type), fields));
         } catch (Option.InvalidException invalid) {
             return new Decoded.Malformed(
                     ErrorCode.DECODING_FAILED, String.valueOf(invalid.getMessage()), Option.SEQUENCE.lastIn(fields));

@@ -24,11 +24,13 @@ public enum MessageType {
     HEURISTICS_CHANGE,
     HEURISTICS_CHANGE_REPLY;
 
+    static final List<MessageType> BY_CODE = List.of(values());
+
     /** The value of the option that lists the supported messages. */
     public static final List<Integer> CODES =
             IntStream.range(0, values().length).boxed().toList();
 
     public int code() {
-        return ordinal();
+        return BY_CODE.indexOf(this);
     }
 }
