@@ -11,6 +11,9 @@ import org.quorate.internal.Implementation;
  * Quorate nodes and of Corosync daemons, and sees none of their data. Run it on a machine that is not one of their
  * nodes. Thread-safe.
  *
+ * <p>To serve Corosync daemons over TLS, start the JVM with {@code -Djdk.tls.server.disableExtensions=server_name}:
+ * Java rejects the server name that they send. This turns SNI off for all TLS servers of the JVM.
+ *
  * <pre>{@code
  * Arbiter arbiter = Arbiter.builder().dataDir(Path.of("arbiter")).start();
  * String token = arbiter.createToken("orders", Duration.ofMinutes(15)).join();
