@@ -13,16 +13,16 @@ import org.quorate.testkit.FileCycles;
 
 /** The rules for the module's packages: what decides is pure, and nothing points backwards. */
 class ArchitectureTest {
-    private static final String PURE = "org.quorate.quorum.vote..";
+    private static final String[] PURE = {"..quorum.vote..", "..quorum.qdevice", "..qdevice.wire"};
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("org.quorate.quorum");
 
     @Test
-    void theVoteEngineIsPure() {
+    void theVoteEngineAndTheDeviceArePure() {
         noClasses()
                 .that()
-                .resideInAPackage(PURE)
+                .resideInAnyPackage(PURE)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -37,7 +37,7 @@ class ArchitectureTest {
                 .check(MODULE);
         noClasses()
                 .that()
-                .resideInAPackage(PURE)
+                .resideInAnyPackage(PURE)
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(Thread.class)

@@ -41,7 +41,7 @@ public record DeviceOptions(
      * Reads the options; empty if no device is configured.
      *
      * @param hasJavaCheck whether the application has set heuristics
-     * @throws ClusterException CONFIGURATION_INVALID if the device cannot work with them
+     * @throws org.quorate.ClusterException CONFIGURATION_INVALID if the device cannot work with them
      */
     public static Optional<DeviceOptions> of(QuorumSettings settings, boolean hasJavaCheck) {
         OptionReader in = new OptionReader(settings.options());
