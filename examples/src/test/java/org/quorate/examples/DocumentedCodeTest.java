@@ -41,7 +41,14 @@ class DocumentedCodeTest {
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/getting-started.md", "docs/operating.md", "docs/store.md", "docs/quorum-device.md"})
+    @ValueSource(
+            strings = {
+                "README.md",
+                "docs/getting-started.md",
+                "docs/operating.md",
+                "docs/store.md",
+                "docs/quorum-device.md"
+            })
     void compiles(String page) throws IOException {
         List<String> blocks = CODE.matcher(Files.readString(Path.of("..", page)))
                 .results()

@@ -33,7 +33,8 @@ public record Roster(
         long revision,
         SortedMap<Integer, Entry> nodes,
         SortedSet<Integer> retiredIds,
-        List<String> revoked, Optional<SealedDevice> device) {
+        List<String> revoked,
+        Optional<SealedDevice> device) {
     /** Maximum number of retired ids; beyond it, the lowest can be given again. */
     public static final int MAX_RETIRED = 4096;
     /** Maximum number of revoked keys; beyond it, the oldest are forgotten. They still belong to no node. */
@@ -74,7 +75,8 @@ public record Roster(
 
     /** Returns the roster of a configuration without certificates. */
     public static Roster none(long configVersion, String text) {
-        return new Roster(configVersion, Digests.of(text), 0, new TreeMap<>(), new TreeSet<>(), List.of(), Optional.empty());
+        return new Roster(
+                configVersion, Digests.of(text), 0, new TreeMap<>(), new TreeSet<>(), List.of(), Optional.empty());
     }
 
     /** Returns the next revision for {@code text}, without the nodes that are not in {@code config}. */
@@ -126,16 +128,16 @@ public record Roster(
     }
 
     /** Returns a copy with other certificates for the quorum device. */
-Roster withDevice(Optional<SealedDevice> sealed) {
-return new Roster(configVersion, digest, revision, nodes, retiredIds, revoked, sealed);
-}
+    Roster withDevice(Optional<SealedDevice> sealed) {
+        return new Roster(configVersion, digest, revision, nodes, retiredIds, revoked, sealed);
+    }
 
-/** Returns the certificates of all nodes in PEM. */
-List<String> certificates() {
-return nodes.values().stream().map(Entry::pem).toList();
-}
+    /** Returns the certificates of all nodes in PEM. */
+    List<String> certificates() {
+        return nodes.values().stream().map(Entry::pem).toList();
+    }
 
-/** Returns the id of the node with this certificate. */
+    /** Returns the id of the node with this certificate. */
     public Optional<Integer> idOf(String fingerprint) {
         return nodes.entrySet().stream()
                 .filter(each -> each.getValue().fingerprint().equals(fingerprint))
@@ -164,7 +166,8 @@ return nodes.values().stream().map(Entry::pem).toList();
             entry.pendingVotes().ifPresent(votes -> each.with("pending_votes", votes));
             list.add(each);
         });
-        JsonObject json = new JsonObject().with("format", 1)
+        JsonObject json = new JsonObject()
+                .with("format", 1)
                 .with("config_version", configVersion)
                 .with("digest", digest)
                 .with("revision", revision)
@@ -172,8 +175,8 @@ return nodes.values().stream().map(Entry::pem).toList();
                 .withStrings(
                         "retired_ids", retiredIds.stream().map(String::valueOf).toList())
                 .withStrings("revoked", revoked);
-device.ifPresent(it -> json.with("device", it.json()));
-return json.text();
+        device.ifPresent(it -> json.with("device", it.json()));
+        return json.text();
     }
 
     /** Reads a text. */
@@ -194,7 +197,8 @@ return json.text();
                 read.number("revision", 0, Long.MAX_VALUE),
                 nodes,
                 retired,
-                read.strings("revoked", MAX_REVOKED, 128), read.has("device") ? Optional.of(SealedDevice.parse(read.object("device"))) : Optional.empty());
+                read.strings("revoked", MAX_REVOKED, 128),
+                read.has("device") ? Optional.of(SealedDevice.parse(read.object("device"))) : Optional.empty());
     }
 
     private static Entry entry(JsonObject in) throws Malformed {

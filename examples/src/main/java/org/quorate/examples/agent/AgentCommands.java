@@ -60,7 +60,7 @@ final class AgentCommands implements Consumer<AdminRequest> {
                 "explain",
                 report(StatusJson::explanation, s -> s.quorum().explanation().text()));
         all.put("qdevice status", report(StatusJson::device, StatusText::device));
-all.put("attributes", AgentCommands::attributes);
+        all.put("attributes", AgentCommands::attributes);
         all.put(
                 "join-info",
                 (node, r) ->

@@ -1,10 +1,9 @@
 package org.quorate.examples.agent;
 
-import java.nio.file.Path;
-import org.quorate.QuorumDeviceConfig;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +26,7 @@ import org.quorate.ClusterManager;
 import org.quorate.ConfigComparison;
 import org.quorate.CryptoConfig;
 import org.quorate.NodeId;
+import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.examples.json.JsonObject;
 
@@ -61,8 +61,8 @@ final class ChangeCommands {
         all.put("set crypto", (admin, r) -> admin.setCrypto(crypto(r)));
         all.put("set two-node", (admin, r) -> admin.setTwoNode(r.body().isTrue("on")));
         all.put("qdevice setup", (admin, r) -> admin.setQuorumDevice(device(r)));
-all.put("qdevice remove", (admin, r) -> admin.removeQuorumDevice());
-all.put("rotate-key", (admin, r) -> admin.rotateKey());
+        all.put("qdevice remove", (admin, r) -> admin.removeQuorumDevice());
+        all.put("rotate-key", (admin, r) -> admin.rotateKey());
         all.put("link add", (admin, r) -> admin.addLink(r.number("link"), addresses(r)));
         all.put("link change", (admin, r) -> admin.setLinkAddress(r.number("link"), r.text("node"), r.text("address")));
         all.put("link remove", (admin, r) -> admin.removeLink(r.number("link")));
@@ -190,19 +190,19 @@ all.put("rotate-key", (admin, r) -> admin.rotateKey());
     }
 
     private static QuorumDeviceConfig device(AdminRequest request) {
-JsonObject body = request.body();
-QuorumDeviceConfig device = QuorumDeviceConfig.of(request.text("host"));
-if (body.has("port")) device = device.port(request.number("port"));
-if (body.has("setupPort")) device = device.setupPort(request.number("setupPort"));
-if (body.has("millis")) device = device.timeout(millis(request));
-if (body.has("tieBreaker")) device = device.tieBreaker(NodeId.of(request.number("tieBreaker")));
-if (body.has("certificates")) device = device.certificates(Path.of(request.text("certificates")));
-if (body.has("token")) device = device.token(request.text("token"));
-request.progress("setting up the quorum device " + device.host()); // may outlast the timeout of a single answer
-return body.isTrue("plaintext") ? device.withoutTls() : device;
-}
+        JsonObject body = request.body();
+        QuorumDeviceConfig device = QuorumDeviceConfig.of(request.text("host"));
+        if (body.has("port")) device = device.port(request.number("port"));
+        if (body.has("setupPort")) device = device.setupPort(request.number("setupPort"));
+        if (body.has("millis")) device = device.timeout(millis(request));
+        if (body.has("tieBreaker")) device = device.tieBreaker(NodeId.of(request.number("tieBreaker")));
+        if (body.has("certificates")) device = device.certificates(Path.of(request.text("certificates")));
+        if (body.has("token")) device = device.token(request.text("token"));
+        request.progress("setting up the quorum device " + device.host()); // may outlast the timeout of a single answer
+        return body.isTrue("plaintext") ? device.withoutTls() : device;
+    }
 
-private static Duration millis(AdminRequest request) {
+    private static Duration millis(AdminRequest request) {
         return Duration.ofMillis(request.number("millis"));
     }
 

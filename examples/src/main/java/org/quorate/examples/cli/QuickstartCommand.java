@@ -1,7 +1,7 @@
 package org.quorate.examples.cli;
 
-import org.quorate.examples.quickstart.ArbiterQuickstart;
 import java.util.concurrent.Callable;
+import org.quorate.examples.quickstart.ArbiterQuickstart;
 import org.quorate.examples.quickstart.Quickstart;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -10,12 +10,12 @@ import picocli.CommandLine.Option;
 @Command(name = "quickstart", description = "Demonstrates a cluster of three nodes in this process.")
 final class QuickstartCommand extends QuorateCommand implements Callable<Integer> {
     @Option(names = "--arbiter", description = "demonstrate two nodes and an arbiter instead")
-private boolean arbiter;
+    private boolean arbiter;
 
-@Override
+    @Override
     public Integer call() {
         if (arbiter) ArbiterQuickstart.run(out());
-else Quickstart.run(out());
+        else Quickstart.run(out());
         return 0;
     }
 }

@@ -1,6 +1,5 @@
 package org.quorate.examples.quickstart;
 
-import java.util.function.Predicate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
@@ -154,9 +154,11 @@ final class ObservedNode implements ClusterListener, GroupListener {
     }
 
     /** Returns whether the node has a quorum decision that meets {@code condition}. */
-synchronized boolean hasQuorum(Predicate<Quorum> condition) { return quorum != null && condition.test(quorum); }
+    synchronized boolean hasQuorum(Predicate<Quorum> condition) {
+        return quorum != null && condition.test(quorum);
+    }
 
-synchronized int groupSize() {
+    synchronized int groupSize() {
         return groupSize;
     }
 

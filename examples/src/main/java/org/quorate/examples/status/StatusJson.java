@@ -1,6 +1,5 @@
 package org.quorate.examples.status;
 
-import org.quorate.QuorumDeviceStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.quorate.LinkStatus.Latency;
 import org.quorate.Member;
 import org.quorate.PeerStatus;
 import org.quorate.Quorum;
+import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.View;
@@ -53,7 +53,8 @@ public final class StatusJson {
                 .put("missing", missingList(status))
                 .put("links", linkList(status))
                 .put("counters", counters)
-                .put("peers", peerList(status)).putAll(device(status).without("schema"));
+                .put("peers", peerList(status))
+                .putAll(device(status).without("schema"));
     }
 
     /** Returns the fields of the event {@code cluster}. */
@@ -90,7 +91,8 @@ public final class StatusJson {
                 .put("missing", List.of())
                 .put("links", List.of())
                 .put("counters", new JsonObject())
-                .put("peers", List.of()).putNull("device")
+                .put("peers", List.of())
+                .putNull("device")
                 .put("text", StatusText.notRunning(why));
     }
 
@@ -127,15 +129,25 @@ public final class StatusJson {
     }
 
     /** Returns this node's connection to the quorum device. */
-public static JsonObject device(ClusterStatus status) {
-if (status.quorum().device().isEmpty()) return JsonObject.withSchema().putNull("device");
-QuorumDeviceStatus device = status.quorum().device().get();
-return JsonObject.withSchema().put("device", new JsonObject().put("address", device.address()).put("algorithm", device.algorithm())
-.put("tieBreaker", device.tieBreaker()).put("connected", device.isConnected()).put("secure", device.isSecure())
-.put("heuristics", device.heuristics().name()).put("vote", device.vote().name()).put("votes", status.quorum().state().deviceVotes()).put("reason", device.message()));
-}
+    public static JsonObject device(ClusterStatus status) {
+        if (status.quorum().device().isEmpty()) return JsonObject.withSchema().putNull("device");
+        QuorumDeviceStatus device = status.quorum().device().get();
+        return JsonObject.withSchema()
+                .put(
+                        "device",
+                        new JsonObject()
+                                .put("address", device.address())
+                                .put("algorithm", device.algorithm())
+                                .put("tieBreaker", device.tieBreaker())
+                                .put("connected", device.isConnected())
+                                .put("secure", device.isSecure())
+                                .put("heuristics", device.heuristics().name())
+                                .put("vote", device.vote().name())
+                                .put("votes", status.quorum().state().deviceVotes())
+                                .put("reason", device.message()));
+    }
 
-/** Returns a quorum decision. */
+    /** Returns a quorum decision. */
     public static JsonObject quorum(Quorum decision) {
         QuorumState quorum = decision.state();
         List<String> flags = Stream.of(QuorumState.Flag.values())

@@ -1,17 +1,17 @@
 package org.quorate.examples.status;
 
-import java.util.function.Function;
-import java.util.function.IntFunction;
-import org.quorate.QuorumDeviceStatus;
-import java.util.Set;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.quorate.ClusterStatus;
 import org.quorate.Member;
+import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.spi.QuorumState;
 import org.quorate.spi.QuorumState.DeviceFlag;
@@ -105,23 +105,23 @@ public final class StatusText {
     }
 
     /** Returns this node's connection to the quorum device. */
-public static String device(ClusterStatus status) {
-if (status.quorum().device().isEmpty()) return "The cluster has no quorum device.\n";
-QuorumDeviceStatus device = status.quorum().device().get();
-StringBuilder out = new StringBuilder();
-heading(out, "Qdevice information");
-field(out, "QNetd host:", device.address());
-field(out, "Algorithm:", device.algorithm());
-field(out, "Tie-breaker:", device.tieBreaker());
-field(out, "State:", device.isConnected() ? "Connected" : "Disconnected");
-field(out, "TLS active:", device.isSecure() ? "Yes" : "No");
-field(out, "Heuristics:", device.heuristics().name().toLowerCase(Locale.ROOT));
-field(out, "Vote:", device.vote().name().toLowerCase(Locale.ROOT));
-field(out, "Reason:", device.message());
-return out.toString();
-}
+    public static String device(ClusterStatus status) {
+        if (status.quorum().device().isEmpty()) return "The cluster has no quorum device.\n";
+        QuorumDeviceStatus device = status.quorum().device().get();
+        StringBuilder out = new StringBuilder();
+        heading(out, "Qdevice information");
+        field(out, "QNetd host:", device.address());
+        field(out, "Algorithm:", device.algorithm());
+        field(out, "Tie-breaker:", device.tieBreaker());
+        field(out, "State:", device.isConnected() ? "Connected" : "Disconnected");
+        field(out, "TLS active:", device.isSecure() ? "Yes" : "No");
+        field(out, "Heuristics:", device.heuristics().name().toLowerCase(Locale.ROOT));
+        field(out, "Vote:", device.vote().name().toLowerCase(Locale.ROOT));
+        field(out, "Reason:", device.message());
+        return out.toString();
+    }
 
-/** Returns the attributes that each member publishes. */
+    /** Returns the attributes that each member publishes. */
     public static String attributes(ClusterStatus status) {
         TextTable table = new TextTable("Nodeid", "Name", "Attribute", "Value");
         for (Member member : status.view().members())
@@ -150,28 +150,46 @@ return out.toString();
         out.append(String.format(Locale.ROOT, "%-17s %s\n", label, value));
     }
 
-/** With a quorum device, the table has a column for its flags and a last row for its votes. */
-private static void table(StringBuilder out, ClusterStatus status, IntFunction<String> id, Function<Member, String> name) {
-QuorumState quorum = status.quorum().state();
-boolean hasDevice = quorum.flags().contains(QuorumState.Flag.QDEVICE);
-String row = hasDevice ? "%10s %10s %10s %s\n" : "%10s %10s %4$s\n";
-out.append(String.format(Locale.ROOT, row, "Nodeid", "Votes", "Qdevice", "Name"));
-for (Member member : status.view().members())
-out.append(String.format(Locale.ROOT, row, id.apply(member.id().value()), member.votes(), words(deviceFlags(quorum, member)),
- name.apply(member) + (member.equals(status.self()) ? " (local)" : "")));
-if (!hasDevice) return;
-boolean isVoting = deviceFlags(quorum, status.self()).contains(DeviceFlag.VOTING);
-out.append(String.format(Locale.ROOT, row, id.apply(0), isVoting ? quorum.deviceVotes() : 0, "", isVoting ? "Qdevice" : "Qdevice (votes " + quorum.deviceVotes() + ")"));
-}
+    /** With a quorum device, the table has a column for its flags and a last row for its votes. */
+    private static void table(
+            StringBuilder out, ClusterStatus status, IntFunction<String> id, Function<Member, String> name) {
+        QuorumState quorum = status.quorum().state();
+        boolean hasDevice = quorum.flags().contains(QuorumState.Flag.QDEVICE);
+        String row = hasDevice ? "%10s %10s %10s %s\n" : "%10s %10s %4$s\n";
+        out.append(String.format(Locale.ROOT, row, "Nodeid", "Votes", "Qdevice", "Name"));
+        for (Member member : status.view().members())
+            out.append(String.format(
+                    Locale.ROOT,
+                    row,
+                    id.apply(member.id().value()),
+                    member.votes(),
+                    words(deviceFlags(quorum, member)),
+                    name.apply(member) + (member.equals(status.self()) ? " (local)" : "")));
+        if (!hasDevice) return;
+        boolean isVoting = deviceFlags(quorum, status.self()).contains(DeviceFlag.VOTING);
+        out.append(String.format(
+                Locale.ROOT,
+                row,
+                id.apply(0),
+                isVoting ? quorum.deviceVotes() : 0,
+                "",
+                isVoting ? "Qdevice" : "Qdevice (votes " + quorum.deviceVotes() + ")"));
+    }
 
-private static Set<DeviceFlag> deviceFlags(QuorumState quorum, Member member) {
-return quorum.votes().stream().filter(each -> each.node().equals(member.id())).map(QuorumState.NodeVotes::device).findFirst().orElse(Set.of());
-}
+    private static Set<DeviceFlag> deviceFlags(QuorumState quorum, Member member) {
+        return quorum.votes().stream()
+                .filter(each -> each.node().equals(member.id()))
+                .map(QuorumState.NodeVotes::device)
+                .findFirst()
+                .orElse(Set.of());
+    }
 
-private static String words(Set<DeviceFlag> flags) {
-if (!flags.contains(DeviceFlag.REGISTERED)) return "NR";
-return (flags.contains(DeviceFlag.ALIVE) ? "A" : "NA") + (flags.contains(DeviceFlag.VOTING) ? ",V" : ",NV") + (flags.contains(DeviceFlag.MASTER_WINS) ? ",MW" : ",NMW");
-}
+    private static String words(Set<DeviceFlag> flags) {
+        if (!flags.contains(DeviceFlag.REGISTERED)) return "NR";
+        return (flags.contains(DeviceFlag.ALIVE) ? "A" : "NA")
+                + (flags.contains(DeviceFlag.VOTING) ? ",V" : ",NV")
+                + (flags.contains(DeviceFlag.MASTER_WINS) ? ",MW" : ",NMW");
+    }
 
     private static String hex(int id) {
         return String.format(Locale.ROOT, "0x%08x", id);

@@ -1,21 +1,21 @@
 package org.quorate.examples.interop;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.examples.interop.DeviceRing.ARBITER;
+
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.concurrent.Future;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.interop.RequiresCorosync;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static org.quorate.examples.interop.DeviceRing.ARBITER;
-import java.util.concurrent.Callable;
 
 /** Who is quorate when parts of a cluster with a quorum device fail. Corosync's own programs pass the same table. */
 @RequiresCorosync
@@ -64,7 +64,7 @@ class DeviceFailuresTest {
                     mkdir -p '%1$s'
                     cp qdevice/net/nssdb/qdevice-net-node.p12 '%1$s'
                     """.formatted(ring.hosts.hostFolder(2).resolve("data/qdevice")));
-startAlone(ring);
+            startAlone(ring);
         }
     }
 

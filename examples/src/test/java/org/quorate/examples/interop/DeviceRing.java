@@ -1,22 +1,21 @@
 package org.quorate.examples.interop;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import org.quorate.interop.Await;
 import org.quorate.interop.ClusterLayout;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.HostProcess;
-
-import java.util.ServiceLoader;
 import org.quorate.spi.ArbiterProvider;
 
 /** Two nodes on hosts 1 and 2, and their arbiter on host 3. Each is either Corosync's program or a JVM. */
@@ -34,7 +33,8 @@ final class DeviceRing implements AutoCloseable {
     DeviceRing(String kinds, boolean tls) {
         this.kinds = kinds;
         this.tls = tls;
-        hosts = CorosyncCluster.start(ClusterLayout.of(3).withLinks(1).withDaemons().withTotem("token: 1500"));
+        hosts = CorosyncCluster.start(
+                ClusterLayout.of(3).withLinks(1).withDaemons().withTotem("token: 1500"));
     }
 
     /** Writes the configuration of both nodes; without a device if {@code algorithm} is empty. */
@@ -52,9 +52,13 @@ final class DeviceRing implements AutoCloseable {
                 }
                 """.formatted(algorithm, tls ? "required" : "off");
         for (int host = 1; host <= 2; host++)
-            Files.writeString(hosts.configFile(host), Files.readString(hosts.configFile(host))
-                    .replaceFirst("node \\{\\s*name: hp3[^}]*}", "")
-                    .replaceFirst("(?s)(corosync_votequorum\n).*(}\nlogging)", "$1" + (algorithm.isEmpty() ? "" : device) + "$2"));
+            Files.writeString(
+                    hosts.configFile(host),
+                    Files.readString(hosts.configFile(host))
+                            .replaceFirst("node \\{\\s*name: hp3[^}]*}", "")
+                            .replaceFirst(
+                                    "(?s)(corosync_votequorum\n).*(}\nlogging)",
+                                    "$1" + (algorithm.isEmpty() ? "" : device) + "$2"));
     }
 
     void start(int... numbers) {
@@ -67,7 +71,12 @@ final class DeviceRing implements AutoCloseable {
         Path log = hosts.hostFolder(host).resolve("device.log");
         shell(host, "mkdir -p /run/corosync-qnetd /run/corosync-qdevice");
         if (host == ARBITER) {
-            processes.put(host, List.of(isJvm ? JvmNode.program(hosts, host, log, PlainArbiter.class) : hosts.spawn(host, log, "corosync-qnetd", "-f", "-d", "-s", tls ? "req" : "off")));
+            processes.put(
+                    host,
+                    List.of(
+                            isJvm
+                                    ? JvmNode.program(hosts, host, log, PlainArbiter.class)
+                                    : hosts.spawn(host, log, "corosync-qnetd", "-f", "-d", "-s", tls ? "req" : "off")));
         } else if (isJvm) {
             JvmNode node = JvmNode.start(hosts, host);
             jvms.put(host, node);
@@ -79,14 +88,22 @@ final class DeviceRing implements AutoCloseable {
 
     /** Starts corosync-qdevice once the nodes have met: a daemon aborts if an unknown node registers its device. */
     private void startDevice(int host) {
-        Await.until(LIMIT, "the nodes have met", () -> hosts.report(25), () -> state(host).startsWith("together"));
+        Await.until(
+                LIMIT,
+                "the nodes have met",
+                () -> hosts.report(25),
+                () -> state(host).startsWith("together"));
         Path log = hosts.hostFolder(host).resolve("device.log");
         processes.put(host, List.of(hosts.daemon(host), hosts.spawn(host, log, "corosync-qdevice", "-f")));
     }
 
-    void shell(int host, String script) { hosts.in(host, "sh", "-ec", script).outputOrFail(script); }
+    void shell(int host, String script) {
+        hosts.in(host, "sh", "-ec", script).outputOrFail(script);
+    }
 
-    void signal(int host, String name) { Objects.requireNonNull(processes.get(host)).forEach(each -> each.signal(name)); }
+    void signal(int host, String name) {
+        Objects.requireNonNull(processes.get(host)).forEach(each -> each.signal(name));
+    }
 
     /** Stops corosync-qdevice on a host with a daemon. */
     void stopDevice(int host) {
@@ -110,22 +127,35 @@ final class DeviceRing implements AutoCloseable {
 
     /** Waits for the state of both nodes: {@code down}, or as in {@code alone 2/3 quorate} with present and expected votes. */
     void await(String scenario, String first, String second) {
-        Await.until(LIMIT, scenario + ": " + List.of(first, second), () -> List.of(state(1), state(2)) + "\n" + hosts.report(25), () -> state(1).equals(first) && state(2).equals(second));
+        Await.until(
+                LIMIT,
+                scenario + ": " + List.of(first, second),
+                () -> List.of(state(1), state(2)) + "\n" + hosts.report(25),
+                () -> state(1).equals(first) && state(2).equals(second));
     }
 
     private String state(int host) {
         JvmNode jvm = jvms.get(host);
-        return (jvm == null ? hosts.quorum(host) : jvm.quorum()).map(status -> (status.votes().containsKey(3 - host) ? "together " : "alone ") + status.totalVotes() + "/" + status.expectedVotes() + (status.quorate() ? " quorate" : "")).orElse("down");
+        return (jvm == null ? hosts.quorum(host) : jvm.quorum())
+                .map(status -> (status.votes().containsKey(3 - host) ? "together " : "alone ") + status.totalVotes()
+                        + "/" + status.expectedVotes() + (status.quorate() ? " quorate" : ""))
+                .orElse("down");
     }
 
-    @Override public void close() { hosts.close(); }
+    @Override
+    public void close() {
+        hosts.close();
+    }
 
     /** Runs this project's arbiter without TLS until it is killed. */
     public static final class PlainArbiter {
         private PlainArbiter() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            ServiceLoader.load(ArbiterProvider.class).findFirst().orElseThrow().start(new InetSocketAddress(5403), Optional.empty(), ArbiterProvider.Limits.DEFAULT);
+            ServiceLoader.load(ArbiterProvider.class)
+                    .findFirst()
+                    .orElseThrow()
+                    .start(new InetSocketAddress(5403), Optional.empty(), ArbiterProvider.Limits.DEFAULT);
             new CountDownLatch(1).await();
         }
     }

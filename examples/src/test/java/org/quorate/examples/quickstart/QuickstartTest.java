@@ -1,6 +1,5 @@
 package org.quorate.examples.quickstart;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
@@ -8,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,11 +45,11 @@ class QuickstartTest {
         }
     }
 
-@Test
-@Tag("long")
-void withAnArbiterOneOfTwoNodesContinues() {
-StringWriter text = new StringWriter();
-ArbiterQuickstart.run(new PrintWriter(text));
-assertThat(text.toString()).containsSubsequence("Node 2 continues", "Node 1 continues", "Node 2 must wait");
-}
+    @Test
+    @Tag("long")
+    void withAnArbiterOneOfTwoNodesContinues() {
+        StringWriter text = new StringWriter();
+        ArbiterQuickstart.run(new PrintWriter(text));
+        assertThat(text.toString()).containsSubsequence("Node 2 continues", "Node 1 continues", "Node 2 must wait");
+    }
 }
