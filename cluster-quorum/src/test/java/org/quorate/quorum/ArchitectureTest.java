@@ -13,16 +13,16 @@ import org.quorate.testkit.FileCycles;
 
 /** The rules for the module's packages: what decides is pure, and nothing points backwards. */
 class ArchitectureTest {
-    private static final String PURE = "org.quorate.quorum.vote..";
+    private static final String[] PURE = {"..quorum.vote..", "..qdevice.wire", "..qnetd"};
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("org.quorate.quorum");
 
     @Test
-    void theVoteEngineIsPure() {
+    void theEnginesArePure() {
         noClasses()
                 .that()
-                .resideInAPackage(PURE)
+                .resideInAnyPackage(PURE)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -37,7 +37,7 @@ class ArchitectureTest {
                 .check(MODULE);
         noClasses()
                 .that()
-                .resideInAPackage(PURE)
+                .resideInAnyPackage(PURE)
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(Thread.class)
@@ -67,6 +67,17 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("..vote.wire", "org.quorate", "java..", "org.jspecify..")
+                .check(MODULE);
+    }
+
+    @Test
+    void onlyOnePackageUsesNetty() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..qnetd.netty")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.netty..")
                 .check(MODULE);
     }
 
