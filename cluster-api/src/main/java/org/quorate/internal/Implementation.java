@@ -2,6 +2,7 @@ package org.quorate.internal;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -23,6 +24,8 @@ public interface Implementation {
     }
 
     ClusterManager.Builder builder();
+
+    Arbiter.Builder arbiterBuilder();
 
     String encode(JoinInfo info);
 

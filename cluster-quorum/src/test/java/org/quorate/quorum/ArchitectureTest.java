@@ -13,7 +13,7 @@ import org.quorate.testkit.FileCycles;
 
 /** The rules for the module's packages: what decides is pure, and nothing points backwards. */
 class ArchitectureTest {
-    private static final String[] PURE = {"..quorum.vote..", "..qdevice.wire", "..qnetd"};
+    private static final String[] PURE = {"..quorum.vote..", "..quorum.qdevice", "..qdevice.wire", "..qnetd"};
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("org.quorate.quorum");

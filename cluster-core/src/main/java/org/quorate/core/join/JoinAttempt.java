@@ -29,7 +29,6 @@ import org.quorate.core.join.JoinFailure.Why;
 import org.quorate.core.join.JoinJournal.JoinKey;
 import org.quorate.core.join.MemberConnection.Target;
 import org.quorate.core.join.auth.Credential;
-import org.quorate.core.join.auth.ScramClient;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinRequest;
 import org.quorate.core.join.wire.MemberAddress;
@@ -175,21 +174,7 @@ final class JoinAttempt {
         joiner.step(
                 JoinStep.AUTHENTICATING,
                 "authenticating to " + connection.welcome().node());
-        try (ScramClient proof = new ScramClient(credential, connection.binding(), joiner.random())) {
-            JoinMessage.Challenge challenge = connection.ask(proof.start(), JoinMessage.Challenge.class);
-            JoinMessage.Proof answer = proof.answer(challenge)
-                    .orElseThrow(() -> notProved(connection, "sent an invalid authentication challenge"));
-            if (!proof.isProvedBy(connection.ask(answer, JoinMessage.Accepted.class)))
-                throw notProved(connection, "does not know the credential");
-            connection.setAuthenticated();
-        }
-    }
-
-    private static JoinFailure notProved(MemberConnection connection, String what) {
-        return new JoinFailure(
-                Why.MEMBER_NOT_PROVED,
-                "the member at " + connection.member() + " " + what
-                        + "; another machine may be impersonating it, so no information about this node was sent");
+        connection.authenticate(credential, joiner.random());
     }
 
     private void probe(Optional<ProbePlan> plan, PreflightCheck own) {
@@ -316,9 +301,7 @@ final class JoinAttempt {
         } finally {
             Arrays.fill(signing, (byte) 0);
         }
-        throw new JoinFailure(
-                Why.MALFORMED,
-                "the member at " + connection.member() + " sent invalid data for the new node; discarded it");
+        throw new JoinFailure(Why.MALFORMED, connection.peer() + " sent invalid data for the new node; discarded it");
     }
 
     /** Undoes the join if it is incomplete, and tells the member, which removes the node from the cluster again. */

@@ -22,6 +22,7 @@ import org.quorate.engine.Engine;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumEngine;
+import org.quorate.spi.QuorumHost;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState;
@@ -104,7 +105,8 @@ final class NodeAssembly {
     /**
      * Creates the quorum engine from its stored state. Passes the source of the provider's warnings to {@code warned}.
      */
-    static QuorumEngine quorum(NodeSettings settings, StateStore store, Consumer<QuorumWarnings> warned)
+    static QuorumEngine quorum(
+            NodeSettings settings, StateStore store, QuorumHost host, Consumer<QuorumWarnings> warned)
             throws IOException {
         ClusterConfig config = settings.config();
         QuorumProvider provider = settings.quorumProvider().orElseGet(() -> Providers.quorum(config.quorumProvider()));
@@ -112,7 +114,7 @@ final class NodeAssembly {
         for (String name : store.names(QUORUM_FOLDER))
             store.read(QUORUM_FOLDER + "/" + name).ifPresent(value -> memory.put(name, value));
         QuorumSettings quorum = new QuorumSettings(settings.self(), config.nodes(), config.quorumOptions(), memory);
-        QuorumEngine engine = provider.open(quorum);
+        QuorumEngine engine = provider.open(quorum, host);
         warned.accept(new QuorumWarnings(provider, settings.self(), memory));
         engine.service().ifPresent(service -> checkService(provider.name(), service));
         return engine;
