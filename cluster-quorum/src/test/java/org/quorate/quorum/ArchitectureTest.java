@@ -13,13 +13,13 @@ import org.quorate.testkit.FileCycles;
 
 /** The rules for the module's packages: what decides is pure, and nothing points backwards. */
 class ArchitectureTest {
-    private static final String[] PURE = {"..quorum.vote..", "..quorum.qdevice", "..qdevice.wire"};
+    private static final String[] PURE = {"..quorum.vote..", "..quorum.qdevice", "..qdevice.wire", "..qnetd"};
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("org.quorate.quorum");
 
     @Test
-    void theVoteEngineAndTheDeviceArePure() {
+    void theEnginesArePure() {
         noClasses()
                 .that()
                 .resideInAnyPackage(PURE)
@@ -67,6 +67,17 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("..vote.wire", "org.quorate", "java..", "org.jspecify..")
+                .check(MODULE);
+    }
+
+    @Test
+    void onlyOnePackageUsesNetty() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..qnetd.netty")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.netty..")
                 .check(MODULE);
     }
 
