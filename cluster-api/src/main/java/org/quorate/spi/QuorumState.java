@@ -2,8 +2,10 @@ package org.quorate.spi;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.NodeId;
+import org.quorate.QuorumDeviceStatus;
 
 /**
  * The decision of a quorum provider, with its numbers.
@@ -23,6 +25,7 @@ import org.quorate.NodeId;
  * @param message why the node is quorate or not, with the missing nodes
  * @param basis how the provider decides
  * @param deviceVotes votes of the quorum device within the expected votes; 0 if none is configured
+ * @param device the state of this node's quorum device; empty if it runs none
  */
 public record QuorumState(
         boolean isQuorate,
@@ -34,7 +37,8 @@ public record QuorumState(
         List<NodeVotes> votes,
         String message,
         Basis basis,
-        int deviceVotes) {
+        int deviceVotes,
+        Optional<QuorumDeviceStatus> device) {
 
     /** The state before the first decision. */
     public static final QuorumState UNKNOWN =
@@ -54,6 +58,22 @@ public record QuorumState(
      */
     public static Builder builder(boolean quorate, String message) {
         return new Builder(quorate, message);
+    }
+
+    /** Returns a copy with the state of the quorum device. */
+    public QuorumState withDevice(QuorumDeviceStatus status) {
+        return new QuorumState(
+                isQuorate,
+                expectedVotes,
+                highestExpected,
+                totalVotes,
+                quorum,
+                flags,
+                votes,
+                message,
+                basis,
+                deviceVotes,
+                Optional.of(status));
     }
 
     /** Returns one line for people: whether the node is quorate, and why. */
@@ -107,8 +127,31 @@ public record QuorumState(
      * @param votes zero or more
      * @param expectedVotes votes that this node expects, as it announced; 0 if unknown
      * @param state member, absent, or leaving
+     * @param device what the node has announced about its quorum device
      */
-    public record NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state) {}
+    public record NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state, Set<DeviceFlag> device) {
+        /** Copies the set. */
+        public NodeVotes {
+            device = Set.copyOf(device);
+        }
+
+        /** Creates the votes of a node without a quorum device. */
+        public NodeVotes(NodeId node, int votes, int expectedVotes, NodeState state) {
+            this(node, votes, expectedVotes, state, Set.of());
+        }
+    }
+
+    /** The values of the status column {@code Qdevice}. */
+    public enum DeviceFlag {
+        /** The node runs a client of the device. */
+        REGISTERED,
+        /** That client reports in time. */
+        ALIVE,
+        /** The device votes for the node. */
+        VOTING,
+        /** The device's vote alone makes the node's partition quorate. */
+        MASTER_WINS
+    }
 
     /** The state of a node from the quorum provider's view. */
     public enum NodeState {
@@ -200,7 +243,8 @@ public record QuorumState(
                     votes,
                     message,
                     basis,
-                    deviceVotes);
+                    deviceVotes,
+                    Optional.empty());
         }
     }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
+import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
@@ -22,6 +23,11 @@ public final class CoreImplementation implements Implementation {
     @Override
     public ClusterManager.Builder builder() {
         return NodeBuilder.on(new SystemHost(), Clock.systemUTC());
+    }
+
+    @Override
+    public Arbiter.Builder arbiterBuilder() {
+        return new ArbiterBuilder();
     }
 
     @Override

@@ -150,6 +150,10 @@ final class MemberServices implements AutoCloseable {
         return end;
     }
 
+    LocalHost host() {
+        return environment.host();
+    }
+
     ChangeService changes() {
         return changes;
     }
@@ -189,12 +193,13 @@ final class MemberServices implements AutoCloseable {
         closeAll(joinPort, probes, changes);
     }
 
-    private static void closeAll(@Nullable AutoCloseable... services) {
+    /** Closes each service that exists, even if an earlier one fails. */
+    static void closeAll(@Nullable AutoCloseable... services) {
         for (AutoCloseable each : services) {
             try {
                 if (each != null) each.close();
             } catch (Exception | Error failure) {
-                LOG.warn("could not close a service of a node", failure);
+                LOG.warn("could not close a service", failure);
             }
         }
     }

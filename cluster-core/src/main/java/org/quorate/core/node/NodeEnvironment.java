@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.Heuristics;
 import org.quorate.JoinRequest;
 import org.quorate.Link;
 import org.quorate.NodeConfig;
@@ -36,6 +37,7 @@ import org.quorate.spi.QuorumProvider;
  * @param callbackExecutor for callbacks
  * @param transport instead of the configured one
  * @param quorumProvider instead of the configured one
+ * @param heuristics for the quorum device
  * @param leases lease time and watchdog
  * @param host this host
  * @param clock of this host
@@ -51,6 +53,7 @@ record NodeEnvironment(
         Optional<Executor> callbackExecutor,
         Optional<LinkTransport> transport,
         Optional<QuorumProvider> quorumProvider,
+        Optional<Heuristics> heuristics,
         LeaseSettings leases,
         LocalHost host,
         Clock clock) {
@@ -81,6 +84,7 @@ record NodeEnvironment(
         callbackExecutor.ifPresent(settings::callbackExecutor);
         transport.ifPresent(settings::transport);
         quorumProvider.ifPresent(settings::quorumProvider);
+        heuristics.ifPresent(settings::heuristics);
         return settings;
     }
 

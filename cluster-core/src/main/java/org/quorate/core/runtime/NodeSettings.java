@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterListener;
+import org.quorate.Heuristics;
 import org.quorate.NodeId;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
@@ -25,6 +26,7 @@ public final class NodeSettings {
     private @Nullable StateStore stateStore;
     private @Nullable LinkTransport transport;
     private @Nullable QuorumProvider quorumProvider;
+    private @Nullable Heuristics heuristics;
     private @Nullable Executor callbackExecutor;
     private @Nullable ConfigurationSource source;
     private final List<ClusterListener> listeners = new ArrayList<>();
@@ -71,6 +73,12 @@ public final class NodeSettings {
     /** Sets the quorum provider, instead of the one that the configuration names. */
     public NodeSettings quorumProvider(QuorumProvider instance) {
         this.quorumProvider = instance;
+        return this;
+    }
+
+    /** Sets the application's check for the quorum device. */
+    public NodeSettings heuristics(Heuristics check) {
+        this.heuristics = check;
         return this;
     }
 
@@ -148,6 +156,11 @@ public final class NodeSettings {
     /** Returns the quorum provider. */
     public Optional<QuorumProvider> quorumProvider() {
         return Optional.ofNullable(quorumProvider);
+    }
+
+    /** Returns the check for the quorum device. */
+    public Optional<Heuristics> heuristics() {
+        return Optional.ofNullable(heuristics);
     }
 
     /** Returns the executor. */

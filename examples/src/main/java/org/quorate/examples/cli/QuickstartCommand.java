@@ -1,15 +1,21 @@
 package org.quorate.examples.cli;
 
 import java.util.concurrent.Callable;
+import org.quorate.examples.quickstart.ArbiterQuickstart;
 import org.quorate.examples.quickstart.Quickstart;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code quorate quickstart}. */
 @Command(name = "quickstart", description = "Demonstrates a cluster of three nodes in this process.")
 final class QuickstartCommand extends QuorateCommand implements Callable<Integer> {
+    @Option(names = "--arbiter", description = "demonstrate two nodes and an arbiter instead")
+    private boolean arbiter;
+
     @Override
     public Integer call() {
-        Quickstart.run(out());
+        if (arbiter) ArbiterQuickstart.run(out());
+        else Quickstart.run(out());
         return 0;
     }
 }

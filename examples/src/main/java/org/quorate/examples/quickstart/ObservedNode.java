@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
@@ -150,6 +151,11 @@ final class ObservedNode implements ClusterListener, GroupListener {
                 && quorum != null
                 && quorum.isQuorate()
                 && view.members().stream().map(Member::id).toList().equals(members);
+    }
+
+    /** Returns whether the node has a quorum decision that meets {@code condition}. */
+    synchronized boolean hasQuorum(Predicate<Quorum> condition) {
+        return quorum != null && condition.test(quorum);
     }
 
     synchronized int groupSize() {

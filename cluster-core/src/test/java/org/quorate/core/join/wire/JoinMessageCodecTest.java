@@ -38,6 +38,8 @@ class JoinMessageCodecTest {
                 new JoinMessage.Finished(true),
                 new JoinMessage.Finished(false),
                 new JoinMessage.Renew(),
+                new JoinMessage.Certify("request"),
+                new JoinMessage.Certified("authority", "certificate"),
                 new JoinMessage.Refused(JoinRefusal.TRY_LATER, "later", 1500, findings));
     }
 
