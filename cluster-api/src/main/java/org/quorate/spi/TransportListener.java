@@ -1,6 +1,8 @@
 package org.quorate.spi;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 
@@ -36,6 +38,15 @@ public interface TransportListener {
      * called for a peer that is only silent. The peer may already have restarted.
      */
     default void peerGone(NodeId peer) {}
+
+    /**
+     * Neither these peers nor their hosts answer on any link, although they are asked in rapid succession. Must not
+     * include a paused process on a running host. Optional: it lets the ring give up members before its timeouts, if it
+     * is repeated at least twelve times per token timeout while the silence lasts.
+     *
+     * @param silences all such peers, and for how long each has been asked, not counting pauses of this process
+     */
+    default void hostsSilent(Map<NodeId, Duration> silences) {}
 
     /** A peer encrypts with the new key of a {@link KeyChange} that is not active here. Called once for each change. */
     default void newKeySeen(NodeId peer) {}

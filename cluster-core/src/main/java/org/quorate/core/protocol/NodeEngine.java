@@ -184,6 +184,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             stepRing(new RingInput.PeerReachable(reachable.peer().value()));
         } else if (input instanceof NodeInput.PeerGone gone) {
             stepRing(new RingInput.PeerGone(gone.peer().value(), "the process of node " + gone.peer() + " has ended"));
+        } else if (input instanceof NodeInput.HostsSilent silent) {
+            stepRing(new RingInput.HostsSilent(silent.silences()));
         } else if (input instanceof NodeInput.Discarded discarded) {
             stepRing(new RingInput.Discarded(discarded.messages()));
         } else if (input instanceof NodeInput.Barrier) {

@@ -1,6 +1,8 @@
 package org.quorate.core.protocol;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
 import org.quorate.spi.QuorumEngine;
@@ -22,6 +24,9 @@ public sealed interface NodeInput {
 
     /** The transport reports that the process of a peer has ended. */
     record PeerGone(NodeId peer) implements NodeInput {}
+
+    /** The transport reports for how long the hosts of these peers have not answered. */
+    record HostsSilent(Map<NodeId, Duration> silences) implements NodeInput {}
 
     /** The answer to {@link NodeEffect.DiscardPending}, with the number of discarded messages. */
     record Discarded(int messages) implements NodeInput {}

@@ -3,6 +3,7 @@ package org.quorate.core.runtime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
@@ -226,6 +227,11 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     public void peerGone(NodeId peer) {
         if (!stopped) LOG.info("node {}: the process of node {} has exited", self, peer);
         submit(new NodeInput.PeerGone(peer));
+    }
+
+    @Override
+    public void hostsSilent(Map<NodeId, Duration> silences) {
+        submit(new NodeInput.HostsSilent(Map.copyOf(silences)));
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
@@ -145,13 +146,18 @@ public final class ClusterSimulation {
 
     /** A run, not begun. */
     public ClusterSimulation(long seed, Options options) {
+        this(seed, options, UnaryOperator.identity());
+    }
+
+    /** A run whose drawn scenario is changed first. */
+    ClusterSimulation(long seed, Options options, UnaryOperator<Scenario> change) {
         this.options = options;
         simulation = new Simulation(seed);
         simulation.trace().describePayloads(Packets::describe);
         random = simulation.random("cluster");
         rumours = simulation.random("rumours");
-        scenario = Scenario.draw(
-                simulation.random("scenario"), options.nodes, options.links, options.wire, options.longLivedRings);
+        scenario = change.apply(Scenario.draw(
+                simulation.random("scenario"), options.nodes, options.links, options.wire, options.longLivedRings));
         network = new SimNetwork(simulation, scenario.links());
         checker = new EvsChecker(scenario.twoQuorateAllowed());
         plan = FaultPlan.draw(
@@ -202,6 +208,13 @@ public final class ClusterSimulation {
     /** What goes wrong in this run. */
     public FaultPlan plan() {
         return plan;
+    }
+
+    /** Returns the sum of a counter over the last lives of all nodes. */
+    long counter(String name) {
+        return nodes.values().stream()
+                .mapToLong(node -> node.counters().getOrDefault(name, 0L))
+                .sum();
     }
 
     /** What the cluster is like. */

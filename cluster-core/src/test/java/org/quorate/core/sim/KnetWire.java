@@ -4,7 +4,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,11 @@ final class KnetWire implements NodeWire, KnetOutput {
     private static final int TIME_BYTES = 16;
     private static final byte[] KEY = new byte[FrameCipher.MIN_KEY_BYTES];
 
+    /** A probe of a host, and the answer of its kernel. Shorter than any frame. */
+    static final byte[] HOST_PROBE = {'?'};
+
+    static final byte[] HOST_ANSWER = {'!'};
+
     /** Hears what an operator would be told. */
     interface Log {
         /** One sentence; the same run says the same. */
@@ -51,6 +58,7 @@ final class KnetWire implements NodeWire, KnetOutput {
     private final Map<Integer, InetSocketAddress> addresses = new HashMap<>();
     private int numbersToUse;
     private boolean usingNumbers;
+    private boolean probesHosts;
     private byte[] lastSent = {};
     private final boolean believesPongs;
     private final Map<Integer, byte[]> lastPings = new HashMap<>();
@@ -158,6 +166,10 @@ final class KnetWire implements NodeWire, KnetOutput {
     @Override
     public void received(long nowNanos, int from, int path, byte[] message) {
         InetSocketAddress source = addresses.computeIfAbsent(from << 3 | path, key -> address(from, path));
+        if (Arrays.equals(message, HOST_ANSWER)) {
+            knet.hostAnswered(nowNanos, address(self.value(), path).getAddress(), source);
+            return;
+        }
         byte[] lastPing = believesPongs && type(message) == PONG ? lastPings.get(from << 3 | path) : null;
         byte[] believed = message;
         if (lastPing != null) {
@@ -222,6 +234,24 @@ final class KnetWire implements NodeWire, KnetOutput {
     @Override
     public void probe(int local, InetSocketAddress peer, ByteBuffer sealed, NodeId to, int packetBytes) {
         datagram(local, peer, sealed);
+    }
+
+    /** This network reports no errors, so the ping only matters as the start of a host's silence. */
+    @Override
+    public void sendIcmpCheck(int local, InetSocketAddress peer, ByteBuffer sealed) {
+        if (probesHosts) datagram(local, peer, sealed);
+    }
+
+    @Override
+    public boolean probeHost(int local, InetSocketAddress peer) {
+        probesHosts = true;
+        network.send(self.value(), nodeAt(peer), local, HOST_PROBE);
+        return true;
+    }
+
+    @Override
+    public void hostsSilent(Map<NodeId, Duration> silences) {
+        node.accept(new NodeInput.HostsSilent(silences));
     }
 
     @Override

@@ -92,6 +92,31 @@ record Scenario(
                 .orElseThrow();
     }
 
+    /** The same with default timers on all nodes. */
+    Scenario withDefaultTimers() {
+        TreeMap<Integer, ClusterConfig> changed = new TreeMap<>();
+        configs.forEach((id, config) -> {
+            ClusterConfig.Builder builder = ClusterConfig.builder("simulated")
+                    .crypto(config.crypto())
+                    .linkMode(config.linkMode())
+                    .quorumProvider(VoteQuorum.NAME);
+            config.quorumOptions().forEach(builder::quorumOption);
+            config.nodes().forEach(builder::node);
+            changed.put(id, builder.build());
+        });
+        return new Scenario(
+                wire,
+                changed,
+                links,
+                calm,
+                pathMtu,
+                numbersToUse,
+                savedSequences,
+                ringNumbers,
+                twoQuorateAllowed,
+                load);
+    }
+
     /** One line for the reader of a story. */
     String inWords() {
         ClusterConfig first = configs.get(configs.firstKey());

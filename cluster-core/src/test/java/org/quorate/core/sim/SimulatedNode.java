@@ -3,6 +3,7 @@ package org.quorate.core.sim;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,7 @@ final class SimulatedNode implements NodeEffect.Host {
     private int life;
     private boolean leaving;
     private boolean comesBack;
+    private boolean dropsProbes;
     private long nextNumber;
     private int nextMember;
     private long damaged;
@@ -288,6 +290,11 @@ final class SimulatedNode implements NodeEffect.Host {
         if (driver != null && !driver.isFrozen() && peer != id()) give(new NodeInput.PeerGone(NodeId.of(peer)));
     }
 
+    /** From now on a firewall drops the probes of this host. */
+    void dropProbes() {
+        dropsProbes = true;
+    }
+
     void freeze() {
         if (driver == null || driver.isFrozen()) return;
         trace("freezes", life);
@@ -324,6 +331,11 @@ final class SimulatedNode implements NodeEffect.Host {
     }
 
     private void received(int from, int path, byte[] message, boolean wasDamaged) {
+        if (Arrays.equals(message, KnetWire.HOST_PROBE)) {
+            // the kernel answers, even for a frozen process
+            if (!dropsProbes) network.send(id(), from, path, KnetWire.HOST_ANSWER);
+            return;
+        }
         // a damaged datagram has a wrong checksum; only what is encrypted is worth a try
         if (wasDamaged && !believesDamaged && scenario.wire() != Scenario.Wire.SEALED_KNET) {
             damaged++;

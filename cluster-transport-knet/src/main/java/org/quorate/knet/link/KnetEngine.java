@@ -44,6 +44,7 @@ public final class KnetEngine implements AutoCloseable {
     private final PeerTable table = new PeerTable();
     private final SuspectLinks suspects = new SuspectLinks(table);
     private final LinkChanges changes;
+    private final SilentHosts silentHosts;
     private final AllowLists allowLists = new AllowLists();
 
     private long now;
@@ -73,6 +74,7 @@ public final class KnetEngine implements AutoCloseable {
         this.ciphers = new CipherSlots(cipher);
         this.transmitter = new Transmitter(self, sessionTag, table, ciphers, settings.compression(), out);
         this.receiver = new Receiver(self, table, ciphers, transmitter, drops, out);
+        this.silentHosts = new SilentHosts(table, transmitter, out);
         this.dataBytes = PathMtu.leastDataBytes(ciphers);
         TreeMap<Integer, Integer> socketOfLink = new TreeMap<>();
         settings.localAddresses().keySet().forEach(link -> socketOfLink.put(link, link));
@@ -121,6 +123,7 @@ public final class KnetEngine implements AutoCloseable {
         if (nowNanos < linkDeadline) return;
         for (Link link : table.links()) link.tick(nowNanos);
         for (Peer peer : table.peers()) if (peer.hasExited(nowNanos)) out.peerGone(peer.id);
+        silentHosts.tick(nowNanos);
         changes.tick(nowNanos);
         rearm();
     }
@@ -131,7 +134,7 @@ public final class KnetEngine implements AutoCloseable {
     }
 
     private void rearm() {
-        linkDeadline = table.deadlineNanos();
+        linkDeadline = Math.min(table.deadlineNanos(), silentHosts.deadlineNanos());
     }
 
     // ---- sending
@@ -221,6 +224,11 @@ public final class KnetEngine implements AutoCloseable {
         now = nowNanos;
         for (Link link : table.links()) if (link.connects(own, peer)) link.unreachable(nowNanos, reason);
         rearm();
+    }
+
+    /** Must be called when a host answers a {@linkplain KnetOutput#probeHost probe} from the address {@code own}. */
+    public void hostAnswered(long nowNanos, InetAddress own, InetSocketAddress peer) {
+        for (Link link : table.links()) if (link.connects(own, peer)) silentHosts.answered(nowNanos, link);
     }
 
     /** Must be called when the kernel did not send a datagram. */
@@ -365,6 +373,7 @@ public final class KnetEngine implements AutoCloseable {
         @Override
         public void sendPing(Link link, long sentAtNanos) {
             transmitter.ping(link, sentAtNanos, peer.wasReachable);
+            silentHosts.pinged(now, peer, link);
         }
 
         @Override
@@ -374,6 +383,7 @@ public final class KnetEngine implements AutoCloseable {
 
         @Override
         public void sendIcmpCheck(Link link) {
+            silentHosts.pinged(now, peer, link); // first, because a missing route takes the link down at once
             transmitter.sendIcmpCheck(link, now);
         }
 

@@ -2,6 +2,8 @@ package org.quorate.knet.link;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 
@@ -24,6 +26,16 @@ public interface KnetOutput {
      */
     default void sendIcmpCheck(int local, InetSocketAddress peer, ByteBuffer sealed) {}
 
+    /**
+     * Asks the kernel of the host of {@code peer} for a sign of life, from the address of the local socket
+     * {@code local}. If it answers, {@link KnetEngine#hostAnswered} must be called later.
+     *
+     * @return false if the probe cannot be made, so that a missing answer says nothing about the host
+     */
+    default boolean probeHost(int local, InetSocketAddress peer) {
+        return false;
+    }
+
     /** A message has arrived. */
     void message(NodeId from, ByteBuffer message);
 
@@ -44,6 +56,9 @@ public interface KnetOutput {
 
     /** The process of a peer has ended: its port is closed, and nothing arrives from it over any link. */
     default void peerGone(NodeId peer) {}
+
+    /** See {@link org.quorate.spi.TransportListener#hostsSilent}. */
+    default void hostsSilent(Map<NodeId, Duration> silences) {}
 
     /** Reports dropped packets, with the reason and what the operator can do. Called rarely. */
     void refused(String message);

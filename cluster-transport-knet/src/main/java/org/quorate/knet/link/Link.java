@@ -70,6 +70,7 @@ final class Link implements LinkEffect.Host {
 
     final LinkMonitor monitor;
     final LinkLifetime lifetime = new LinkLifetime();
+    final HostCheck hostCheck = new HostCheck();
     private final IcmpCheck icmpCheck = new IcmpCheck();
     boolean pingedOnce;
 

@@ -153,12 +153,13 @@ final class Peer {
         return nowNanos >= exitDetector.deadlineNanos() && exitDetector.finish(receivedPackets()) && !isChanging();
     }
 
-    private boolean isChanging() {
+    /** Returns whether a link is being moved or was just removed. */
+    boolean isChanging() {
         for (Link link : successors) if (link != null) return true;
         return !retired.isEmpty();
     }
 
-    private long receivedPackets() {
+    long receivedPackets() {
         long all = 0;
         for (Link link : receiving) all += link.receivedPackets();
         return all;

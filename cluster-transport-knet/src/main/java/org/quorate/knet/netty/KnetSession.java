@@ -60,6 +60,7 @@ public final class KnetSession implements TransportSession {
     private final NettyLoop loop;
     private final SocketSet sockets;
     private final IcmpSockets icmpSockets;
+    private final HostProbes hostProbes;
     private final AtomicBoolean started = new AtomicBoolean();
     private final KnetEngine engine;
     private final SessionProbes probes;
@@ -108,6 +109,7 @@ public final class KnetSession implements TransportSession {
         this.mtuRefreshNanos = settings.pmtudInterval().toNanos();
         this.sockets = new SocketSet(kind, nettyLoop, Events::new);
         this.icmpSockets = new IcmpSockets(kind, nettyLoop, this::unreachable);
+        this.hostProbes = new HostProbes(nettyLoop, this::hostAnswered);
         SocketSet.Plan plan = sockets.prepare(settings.localAddresses(), Map.of());
         sockets.adopt(plan);
         this.socketOfLink = plan.socketOfLink();
@@ -119,7 +121,7 @@ public final class KnetSession implements TransportSession {
                 cipher,
                 new SecureRandom().nextLong(),
                 new LocalSockets(),
-                new SessionOutput(new ForOutput(), sockets, icmpSockets, listener));
+                new SessionOutput(new ForOutput(), sockets, icmpSockets, hostProbes, listener));
         loop.readBeforeLateAlarms(then -> SocketBacklog.whenRead(nettyLoop, sockets.all(), CATCH_UP_MILLIS, then));
         this.probes = newProbes(link -> socketOfLink.getOrDefault(link, -1), unused -> {});
         this.engineAlarm = loop.newAlarm(this::tick);
@@ -168,6 +170,10 @@ public final class KnetSession implements TransportSession {
         if (stopped) return;
         engine.unreachable(loop.nowNanos(), own, peer, why);
         settle();
+    }
+
+    private void hostAnswered(InetAddress own, InetSocketAddress peer) {
+        if (!stopped) engine.hostAnswered(loop.nowNanos(), own, peer);
     }
 
     private void settle() {
@@ -363,6 +369,7 @@ public final class KnetSession implements TransportSession {
         loop.stop();
         sockets.close();
         icmpSockets.close();
+        hostProbes.close();
         engine.close();
         probes.closeAll();
         borrowed.keySet().forEach(SessionProbes::closeAll);

@@ -2,6 +2,8 @@ package org.quorate.knet.netty;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.knet.link.KnetOutput;
@@ -34,12 +36,19 @@ final class SessionOutput implements KnetOutput {
     private final Session session;
     private final SocketSet sockets;
     private final IcmpSockets icmpSockets;
+    private final HostProbes hostProbes;
     private final TransportListener listener;
 
-    SessionOutput(Session session, SocketSet sockets, IcmpSockets icmpSockets, TransportListener listener) {
+    SessionOutput(
+            Session session,
+            SocketSet sockets,
+            IcmpSockets icmpSockets,
+            HostProbes hostProbes,
+            TransportListener listener) {
         this.session = session;
         this.sockets = sockets;
         this.icmpSockets = icmpSockets;
+        this.hostProbes = hostProbes;
         this.listener = listener;
     }
 
@@ -69,6 +78,14 @@ final class SessionOutput implements KnetOutput {
     public void sendIcmpCheck(int local, InetSocketAddress peer, ByteBuffer sealed) {
         LinkSocket socket = sockets.find(local);
         if (socket != null) icmpSockets.send(socket.wanted.getAddress(), peer, sealed);
+    }
+
+    @Override
+    public boolean probeHost(int local, InetSocketAddress peer) {
+        if (peer.getAddress().isLoopbackAddress()) return false; // this host cannot fall silent
+        LinkSocket socket = sockets.find(local);
+        // without a socket, the peer is indeed out of reach over this link
+        return socket == null || hostProbes.send(socket.wanted.getAddress(), peer);
     }
 
     @Override
@@ -108,6 +125,11 @@ final class SessionOutput implements KnetOutput {
     @Override
     public void peerGone(NodeId peer) {
         if (!session.stopped()) listener.peerGone(peer);
+    }
+
+    @Override
+    public void hostsSilent(Map<NodeId, Duration> silences) {
+        if (!session.stopped()) listener.hostsSilent(silences);
     }
 
     @Override

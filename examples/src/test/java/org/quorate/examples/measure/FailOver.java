@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.quorate.examples.interop.JvmNode;
@@ -29,8 +30,9 @@ import org.quorate.interop.HostProcess;
  * in turn, on the same networks, with the same configuration. {@code start}: from the start of the first process to the
  * view of three that the last of them logs. {@code kill}: SIGKILL of node 3, to the view of two that the last survivor
  * logs. {@code leave}: the same for SIGTERM. {@code cut}: all three send small and large messages every 10 ms; the
- * cable of the preferred link is taken out of node 3; the longest time between two deliveries at any node. One line of
- * JSON a run, then the medians.
+ * cable of the preferred link is taken out of node 3; the longest time between two deliveries at any node.
+ * {@code silent}: node 3 of an idle ring loses all its cables, to the view of two. {@code alone}: the same, to the view
+ * of one at node 3. One line of JSON a run, then the medians.
  *
  * <pre>{@code
  * examples/measure FailOver [RUNS] [WHAT...]
@@ -54,7 +56,7 @@ public final class FailOver {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 3;
         List<String> wanted = args.length > 1
                 ? Arrays.asList(args).subList(1, args.length)
-                : List.of("start", "kill", "leave", "cut");
+                : List.of("start", "kill", "leave", "cut", "silent", "alone");
         Map<String, List<Duration>> results = new LinkedHashMap<>();
         for (int run = 0; run < runs; run++) {
             for (String what : wanted) {
@@ -81,10 +83,14 @@ public final class FailOver {
             for (int host = 1; host <= NODES; host++) members.add(jvm ? jvm(cluster, host) : daemon(cluster, host));
             Instant together = last(cluster, members, NODES, start);
             if (what.equals("start")) return Duration.between(start, together);
-            pass(cluster, UNTIL_STRICT);
+            // at a random point between two pings
+            pass(cluster, UNTIL_STRICT.plusMillis(ThreadLocalRandom.current().nextInt(1000)));
             Instant signalled = Instant.now();
-            members.get(NODES - 1).process().signal(what.equals("kill") ? "KILL" : "TERM");
-            Instant view = last(cluster, members.subList(0, NODES - 1), NODES - 1, signalled);
+            if (what.equals("silent") || what.equals("alone")) cluster.isolate(NODES);
+            else members.get(NODES - 1).process().signal(what.equals("kill") ? "KILL" : "TERM");
+            Instant view = what.equals("alone")
+                    ? last(cluster, members.subList(NODES - 1, NODES), 1, signalled)
+                    : last(cluster, members.subList(0, NODES - 1), NODES - 1, signalled);
             return Duration.between(signalled, view);
         }
     }

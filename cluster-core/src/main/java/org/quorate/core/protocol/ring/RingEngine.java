@@ -16,6 +16,7 @@ import org.quorate.core.protocol.wire.Join;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.MergeDetect;
 import org.quorate.core.protocol.wire.RingMessage;
+import org.quorate.core.protocol.wire.SilenceReport;
 import org.quorate.core.protocol.wire.Token;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
@@ -44,6 +45,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
     private final PauseCheck pauseCheck;
     private final Forming forming;
     private final Gathering gathering;
+    private final SilentMembers silentMembers;
     private final TokenPassing tokenPassing;
 
     /**
@@ -65,6 +67,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         this.pauseCheck = new PauseCheck(state);
         this.forming = new Forming(state);
         this.gathering = new Gathering(state, forming, random);
+        this.silentMembers = new SilentMembers(state, gathering);
         this.tokenPassing = new TokenPassing(state, forming, gathering, pauseCheck);
     }
 
@@ -142,6 +145,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             peerReachable(peer.node(), out);
         } else if (input instanceof RingInput.PeerGone gone) {
             gathering.onPeerGone(gone.node(), gone.why(), out);
+        } else if (input instanceof RingInput.HostsSilent silent) {
+            silentMembers.onHostsSilent(silent.silences(), out);
         } else if (input instanceof RingInput.Start start) {
             start(start.savedSequence(), out);
         } else if (input instanceof RingInput.Discarded discarded) {
@@ -218,6 +223,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
                 gathering.onForeign(merge.systemFrom(), merge.ringId(), "merge detect", out);
         } else if (message instanceof HoldCancel cancel) {
             tokenPassing.onHoldCancel(cancel, out);
+        } else if (message instanceof SilenceReport report) {
+            silentMembers.onReport(report);
         }
     }
 

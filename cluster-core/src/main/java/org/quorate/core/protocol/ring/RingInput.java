@@ -1,5 +1,8 @@
 package org.quorate.core.protocol.ring;
 
+import java.time.Duration;
+import java.util.Map;
+import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
@@ -39,6 +42,9 @@ public sealed interface RingInput {
      * {@code why} is for the log.
      */
     record PeerGone(int node, String why) implements RingInput {}
+
+    /** The transport reports for how long the hosts of these peers have not answered. */
+    record HostsSilent(Map<NodeId, Duration> silences) implements RingInput {}
 
     /** The answer to {@link RingEffect.DiscardPending}. */
     record Discarded(int messages) implements RingInput {}

@@ -108,7 +108,7 @@ enum AllCodecs {
     private static RingMessage randomRing(RandomGenerator random) {
         int node = random.nextInt();
         int target = random.nextInt();
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
             case 0 ->
                 new Token(
                         node,
@@ -160,6 +160,7 @@ enum AllCodecs {
                         List.copyOf(members),
                         entries);
             }
+            case 5 -> new SilenceReport(node, target, ringId(random), list(random, 0, 40, () -> nodeId(random)));
             default -> new HoldCancel(node, target, ringId(random));
         };
     }
