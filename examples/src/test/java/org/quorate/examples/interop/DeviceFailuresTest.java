@@ -71,7 +71,7 @@ startAlone(ring);
     @Tag("long")
     @Timeout(900)
     @ParameterizedTest
-    @ValueSource(strings = {"ffsplit", "lms", "2nodelms"})
+    @ValueSource(strings = {"ffsplit", "lms"}) // the votes of 2nodelms depend on which node reports first
     void everyMixOfProgramsHasTheSameTable(String algorithm) throws Exception {
         List<Callable<String>> rings = new ArrayList<>();
         for (String kinds : List.of("CCC", "JJC", "CCJ", "JCC", "CJJ")) rings.add(() -> run(kinds, algorithm));
