@@ -29,8 +29,8 @@ import org.quorate.examples.status.StatusText;
 /** Collects text files that help to explain a problem. Never reads a key, certificate, password or token. */
 public final class SupportBundle {
     private static final Pattern SETTING = Pattern.compile("(\\s*)([^\\s:#]+)(\\s*:\\s*)(.*)");
-    /** Names of settings that are secret. A token with a number is a timeout. */
-    private static final Pattern SECRET = Pattern.compile("(.*[._-])?key|.*(pass|secret|credential|token).*");
+    /** Names of settings that are secret, or commands that may contain a password. A token with a number is a timeout. */
+    private static final Pattern SECRET = Pattern.compile("(.*[._-])?key|exec_.*|.*(pass|secret|credential|token).*");
 
     private final Map<String, String> files = new LinkedHashMap<>();
 

@@ -144,7 +144,8 @@ class CommandsThroughAgentTest {
         Files.writeString(
                 folder.resolve("corosync.conf"),
                 Files.readString(folder.resolve("corosync.conf"))
-                        + "system {\n key: sesame1\n plugin_password: sesame2\n auth-token: sesame3\n secret_x:sesame4\n}\n");
+                        + "system {\n key: sesame1\n plugin_password: sesame2\n auth-token: sesame3\n secret_x:sesame4\n}\n"
+                        + "quorum {\n device {\n heuristics {\n exec_db: /bin/mysqladmin -psesame5 ping\n}\n}\n}\n");
         Path password = Files.writeString(temp.resolve("password"), "plums are blue\n");
         assertThat(run("join-password --password-file " + password)).isZero();
         out.getBuffer().setLength(0);
