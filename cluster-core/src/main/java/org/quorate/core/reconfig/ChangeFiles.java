@@ -262,6 +262,8 @@ public final class ChangeFiles {
         try {
             return Optional.of(sealed.open(NodeDirectory.at(folder).identity()));
         } catch (ClusterException unreadable) {
+            Optional<DeviceCertificates> copy = sealed.copyIn(folder.resolve(NodeFiles.DEVICE));
+            if (copy.isPresent()) return copy;
             LOG.warn(
                     "{}: cannot read the key for the quorum device ({}); if the directory qdevice is missing here, copy it"
                             + " from another node",

@@ -2,14 +2,17 @@ package org.quorate.core.reconfig;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.DeviceCertificates;
+import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
 import org.quorate.core.pki.Identity;
@@ -48,6 +51,18 @@ public record SealedDevice(String authority, String certificate, String envelope
                     KeyEnvelope.open(Base64.getDecoder().decode(envelope), own));
         } catch (GeneralSecurityException | IllegalArgumentException damaged) {
             throw new ClusterException(Code.KEY_UNUSABLE, "the certificates in the roster are damaged", damaged);
+        }
+    }
+
+    /** Returns these certificates if {@code directory} has them. A node with a new key cannot {@link #open} them. */
+    Optional<DeviceCertificates> copyIn(Path directory) {
+        try {
+            return Optional.of(DeviceCertificates.read(directory))
+                    .filter(copy -> Pem.string(copy.certificate()).equals(certificate)
+                            && Pem.string(copy.authority()).equals(authority)
+                            && NodeDirectory.belong(copy.certificate().getPublicKey(), copy.key()));
+        } catch (ClusterException missingOrDamaged) {
+            return Optional.empty();
         }
     }
 

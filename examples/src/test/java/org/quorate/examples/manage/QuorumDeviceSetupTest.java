@@ -38,7 +38,7 @@ class QuorumDeviceSetupTest {
                 .port(0)
                 .setupPort(0)
                 .start();
-        nodes = new LoopbackNodes(top, "apple", "pear", "plum");
+        nodes = new LoopbackNodes(top, "apple", "pear", "plum", "fig");
     }
 
     @BeforeEach
@@ -69,6 +69,7 @@ class QuorumDeviceSetupTest {
                 .asString()
                 .contains("two_node");
         awaitVotes(3, "apple", "pear");
+        assertThat(nodes.node("apple").quorum().state().flags()).doesNotContain(QuorumState.Flag.TWO_NODE);
         assertThat(arbiter.status().clusters().get(0).nodes()).hasSize(2).allMatch(ArbiterStatus.Node::isTls);
         assertThat(Files.getPosixFilePermissions(key("pear"))).containsExactly(PosixFilePermission.OWNER_READ);
         assertThat(nodes.folder("pear").resolve("roster.json"))
@@ -110,6 +111,39 @@ class QuorumDeviceSetupTest {
         nodes.join("plum", nodes.node("pear"));
         awaitVotes(4, "apple", "pear", "plum");
         assertThat(key("plum")).hasSameBinaryContentAs(key("apple"));
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeWithANewKeyStillPassesTheCertificateOn() throws IOException {
+        get(admin().setQuorumDevice(device()));
+        // Without its key, a node finds itself by an address of this host.
+        nodes.start(
+                nodes.builder("plum", nodes.folder("plum"), "127.0.0.1").joinIfAbsent(nodes.by(nodes.node("apple"))));
+        awaitVotes(4, "apple", "pear", "plum");
+        Files.delete(nodes.folder("plum").resolve("node.key"));
+        get(nodes.node("plum").admin().renewCertificate());
+
+        nodes.join("fig", nodes.node("plum"));
+        assertThat(key("fig")).hasSameBinaryContentAs(key("apple"));
+    }
+
+    @Test
+    @Tag("long")
+    void aDeadNodeIsRemovedAndAnotherTakesItsPlace() {
+        get(admin().setQuorumDevice(device()));
+        awaitVotes(3, "apple", "pear");
+        get(nodes.node("apple").store().put("writer", "both"));
+        nodes.node("pear").close();
+        nodes.awaitMembers(1, "apple");
+        get(admin().removeNode("pear"));
+
+        nodes.join("plum", nodes.node("apple"));
+        awaitVotes(3, "apple", "plum");
+        get(nodes.node("plum").admin().leave());
+        awaitVotes(2, "apple");
+        get(admin().removeQuorumDevice());
+        awaitVotes(1, "apple");
     }
 
     private ClusterAdmin admin() {
