@@ -140,7 +140,7 @@ class FlightLogTest {
                 .filter(each -> !Modifier.isAbstract(each.getModifiers()))
                 .map(each -> EventType.getEventType(each.asSubclass(Event.class)))
                 .toList();
-        assertThat(types).hasSize(13);
+        assertThat(types).hasSize(14);
         for (EventType type : types) {
             assertThat(type.getName()).startsWith("org.quorate.");
             assertThat(type.getLabel()).as(type.getName()).isNotBlank();
