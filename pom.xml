@@ -43,6 +43,9 @@
     <micrometer.version>1.18.0</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <diffutils.version>4.18</diffutils.version>
+    <lit-html.version>3.3.2</lit-html.version>
+    <selenium.version>4.55.0</selenium.version>
+    <axe.version>4.6.3</axe.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>

@@ -15,7 +15,10 @@ public interface ClusterStatus {
     /** Returns the version of the configuration in use. */
     long configVersion();
 
-    /** Returns the name of the transport. */
+    /** Returns the configuration in use. It contains no key. */
+ClusterConfig config();
+
+/** Returns the name of the transport. */
     String transport();
 
     /** Whether packets are authenticated; they are usually encrypted, too. */

@@ -8,8 +8,9 @@ import java.util.List;
  * @param runningVersion version that this node uses
  * @param storedVersion version in its data directory
  * @param differences one message each; empty if all are the same
+ * @param storedText corosync.conf in its data directory; empty if that file contains the key
  */
-public record ConfigComparison(long runningVersion, long storedVersion, List<String> differences) {
+public record ConfigComparison(long runningVersion, long storedVersion, List<String> differences, String storedText) {
     /** Copies the list. */
     public ConfigComparison {
         differences = List.copyOf(differences);

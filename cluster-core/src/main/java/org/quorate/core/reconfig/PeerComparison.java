@@ -32,17 +32,18 @@ final class PeerComparison {
     /** Returns what another node needs to compare. */
     static byte[] describe(ChangeFiles files, long running) {
         Stored stored = files.read();
-        boolean tells = stored.conf().inlineKey().isEmpty();
         return new JsonObject()
                 .with("version", stored.version())
                 .with("running", running)
                 .with("digest", stored.digest())
                 .with("key_id", stored.keyId())
-                .with("text", tells ? stored.text() : "")
+                .with("text", publicText(stored))
                 .text();
     }
 
-    ConfigComparison compare() {
+    private static String publicText(Stored stored) { return stored.conf().inlineKey().isEmpty() ? stored.text() : ""; }
+
+ConfigComparison compare() {
         long running = cluster.runningVersion();
         if (running != stored.version())
             lines.add("this node uses version " + running + ", but its data directory contains version "
@@ -61,7 +62,7 @@ final class PeerComparison {
             lines.add("node " + each.member().node() + ": " + each.message());
         }
         for (int each : silent) lines.add("node " + each + " did not report its configuration");
-        return new ConfigComparison(running, stored.version(), lines);
+        return new ConfigComparison(running, stored.version(), lines, publicText(stored));
     }
 
     private List<String> peer(GroupMessage reply) {

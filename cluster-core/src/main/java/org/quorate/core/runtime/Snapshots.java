@@ -1,5 +1,6 @@
 package org.quorate.core.runtime;
 
+import org.quorate.ClusterConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,7 @@ public final class Snapshots {
             Quorum quorum,
             List<PeerStatus> peers,
             List<LinkStatus> links,
-            Map<String, Long> counters)
+            Map<String, Long> counters, ClusterConfig config)
             implements ClusterStatus {
         /** Copies the collections. */
         public StatusSnapshot {

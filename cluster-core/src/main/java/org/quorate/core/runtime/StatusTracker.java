@@ -140,6 +140,6 @@ final class StatusTracker {
                 present.quorum(),
                 peers,
                 links,
-                sums);
+                sums, config);
     }
 }

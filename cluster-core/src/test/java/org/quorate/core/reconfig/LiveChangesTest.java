@@ -305,13 +305,26 @@ class LiveChangesTest {
                     .containsExactly("node 3: totem.token: 3000 here, 3500 there");
             assertThat(get(lab.service(3).compare()).differences()).anyMatch(line -> line.contains("edited by hand"));
             Files.writeString(lab.of(3).resolve("corosync.conf"), before);
-            assertThat(get(lab.service(1).compare())).isEqualTo(new ConfigComparison(1, 1, List.of()));
+            assertThat(get(lab.service(1).compare())).isEqualTo(new ConfigComparison(1, 1, List.of(), before));
             assertThat(lab.text(1)).isEqualTo(before);
             assertThat(lab.text(2)).isEqualTo(before);
         }
     }
 
     @Test
+void onlyOneOfTwoChangesOfTheSameVersionIsMade() throws Exception {
+try (ChangeLab lab = new ChangeLab(folder, 2)) {
+lab.startAll();
+var first = lab.service(1).change(new ConfEdit.Token(4000), PLAIN.ifVersion(1));
+var second = lab.service(2).change(new ConfEdit.Token(5000), PLAIN.ifVersion(1));
+until("both have ended", () -> first.isDone() && second.isDone());
+assertThat(first.isCompletedExceptionally()).isNotEqualTo(second.isCompletedExceptionally());
+assertThat(refusal(lab.service(1).change(new ConfEdit.Token(6000), PLAIN.ifVersion(1)))).containsExactly("VERSION_DIFFERS");
+assertThat(lab.text(1)).contains("config_version: 2");
+}
+}
+
+@Test
     void aNodeThatIsRemovedIsToldAndGetsNoNewKey() throws Exception {
         try (ChangeLab lab = new ChangeLab(folder, 3)) {
             lab.startAll();

@@ -80,7 +80,13 @@ public final class Agent {
         startListeners.add(action);
     }
 
-    /** Prints the messages of a group. Call this before {@link #run}. */
+    /** Returns the commands that this agent executes. */
+public AgentCommands commands() { return commands; }
+
+/** Returns the log of this agent. */
+public EventLog events() { return events; }
+
+/** Prints the messages of a group. Call this before {@link #run}. */
     public void printGroup(String name) {
         onStart(started -> GroupCommands.listen(
                 started,
@@ -102,7 +108,7 @@ public final class Agent {
      */
     public Outcome run(JsonObject start) {
         Outcome end;
-        try (AdminSocket open = AdminSocket.open(dataDir, CLIENT_TIMEOUT, commands)) {
+        try (AdminSocket open = AdminSocket.open(dataDir, CLIENT_TIMEOUT, commands::accept)) {
             socket = open;
             events.event("start", start);
             LockedJob.killFormerJobs(dataDir);
@@ -209,7 +215,8 @@ public final class Agent {
         AgentCommands.then(leaving.admin().with(options).leave(), (report, failure) -> {
             if (failure == null) request.succeed(ChangeCommands.json(report));
             else request.fail(failure);
-            if (failure == null)
+            if (options.isDryRun()) return;
+if (failure == null)
                 left(new ClusterException(
                         Code.NOT_IN_CLUSTER,
                         "the node has left its cluster; create one with 'quorate create' or join one with"

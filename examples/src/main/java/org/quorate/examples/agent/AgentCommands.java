@@ -1,5 +1,6 @@
 package org.quorate.examples.agent;
 
+import java.util.function.UnaryOperator;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.quorate.examples.status.StatusText;
  * Executes the requests of an agent's clients. The field {@code command} selects the command. Reports also have the
  * field {@code text} if {@code format} is {@code text}. Never blocks.
  */
-final class AgentCommands implements Consumer<AdminRequest> {
+public final class AgentCommands {
     /** How long a request waits for a node that is starting: less than the client timeout of the socket. */
     private static final int MAX_START_MILLIS = 8000;
     /** Longest wait for quorum: one hour. */
@@ -71,8 +72,32 @@ final class AgentCommands implements Consumer<AdminRequest> {
         return all;
     }
 
-    @Override
-    public void accept(AdminRequest request) {
+    /** Returns the commands for a node that an application runs without an agent. */
+public static AgentCommands of(ClusterManager running) {
+CompletableFuture<ClusterManager> node = CompletableFuture.completedFuture(running);
+return new AgentCommands(() -> node, Map.of("leave", r -> r.answer(running.admin().with(ChangeCommands.options(r)).leave(), ChangeCommands::json)));
+}
+
+/** Returns the node: incomplete while it is starting, failed while there is no cluster. */
+public CompletableFuture<ClusterManager> node() { return node.get(); }
+
+/**
+     * Executes a request from within this process. The future fails with the original exception.
+     *
+     * @param lines receives the lines before the answer; must not block
+     */
+public CompletableFuture<JsonObject> execute(JsonObject body, Consumer<JsonObject> lines) {
+LocalRequest request = new LocalRequest(body, lines, new CompletableFuture<>());
+try { accept(request); } catch (RuntimeException refused) { request.fail(refused); }
+return request.result();
+}
+
+/** Adds a command, which may block. Call this before the first request. */
+public void add(String name, UnaryOperator<JsonObject> command) {
+commands.put(name, r -> r.answer(CompletableFuture.supplyAsync(() -> command.apply(r.body())), answer -> answer));
+}
+
+void accept(AdminRequest request) {
         String name = request.body().text("command").orElse("");
         Consumer<AdminRequest> command = commands.get(name);
         if (command == null)

@@ -1,5 +1,6 @@
 package org.quorate.examples.agent;
 
+import java.util.OptionalLong;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
@@ -152,7 +153,7 @@ final class ChangeCommands {
                 .put("before", report.before())
                 .put("after", report.after())
                 .put("warnings", report.warnings())
-                .put("problems", problems)
+                .put("problems", problems).put("objections", Failures.json(report.problems()))
                 .put("text", text.toString());
     }
 
@@ -181,7 +182,7 @@ final class ChangeCommands {
                 .put("equal", comparison.isEqual())
                 .put("running", comparison.runningVersion())
                 .put("stored", comparison.storedVersion())
-                .put("differences", comparison.differences())
+                .put("differences", comparison.differences()).put("file", comparison.storedText())
                 .put("text", text.toString());
     }
 
@@ -210,7 +211,7 @@ final class ChangeCommands {
         return addresses;
     }
 
-    /** Reads {@code force}, {@code prepared} and {@code timeoutMillis}. */
+    /** Reads {@code force}, {@code dryRun}, {@code ifVersion}, {@code prepared} and {@code timeoutMillis}. */
     static ChangeOptions options(AdminRequest request) {
         TreeSet<NodeId> prepared = new TreeSet<>();
         for (JsonObject each : request.body().objects("prepared"))
@@ -223,7 +224,9 @@ final class ChangeCommands {
                         .put("step", progress.step())
                         .put("message", progress.message())
                         .put("fraction", progress.fraction())));
-        if (request.body().isTrue("dryRun")) options = options.dryRun();
+        OptionalLong version = request.body().number("ifVersion");
+if (version.isPresent()) options = options.ifVersion(version.getAsLong());
+if (request.body().isTrue("dryRun")) options = options.dryRun();
         return request.body().isTrue("force") ? options.force() : options;
     }
 }

@@ -1,5 +1,7 @@
 package org.quorate.examples.agent;
 
+import org.quorate.examples.json.JsonObject;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -10,7 +12,7 @@ public final class Failures {
     private Failures() {}
 
     /** Returns the exception inside any {@link CompletionException}s. */
-    static Throwable cause(Throwable failure) {
+    public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) cause = cause.getCause();
         return cause;
@@ -28,7 +30,12 @@ public final class Failures {
                 : cause.getClass().getSimpleName() + ": " + message;
     }
 
-    /** Returns each problem on its own line. */
+    /** Returns problems for programs. */
+public static List<JsonObject> json(List<Problem> problems) {
+return problems.stream().map(each -> new JsonObject().put("code", each.code()).put("message", each.message()).putText("node", each.node()).put("forceable", each.isForceable())).toList();
+}
+
+/** Returns each problem on its own line. */
     private static String problems(ClusterException refused) {
         StringBuilder text = new StringBuilder("cannot join the cluster; nothing has changed:");
         for (Problem each : refused.problems())
@@ -39,7 +46,7 @@ public final class Failures {
     }
 
     /** Returns the reason for programs, such as {@code NOT_IN_CLUSTER}; empty if there is none. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         Throwable cause = cause(failure);
         if (cause instanceof AdminException refused) return refused.reason();
         return cause instanceof ClusterException refused ? refused.code().name() : "";

@@ -1,5 +1,6 @@
 package org.quorate.examples.cli;
 
+import picocli.CommandLine.Mixin;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -66,7 +67,9 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
                     "how long this node's locks last without renewal, such as 60s (default: 3.5 token timeouts + 1s)")
     private @Nullable Duration leaseTime;
 
-    @Override
+    @Mixin private ConsoleSwitch console = new ConsoleSwitch();
+
+@Override
     public Integer call() {
         Path dataDir = dataDir();
         if (nodeId != null && conf == null) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
@@ -77,6 +80,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
             Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
             groups.forEach(agent::printGroup);
+console.attach(agent, dataDir);
             Thread onSignal = new Thread(() -> stopAndHalt(agent, ended), "agent-stop");
             Runtime.getRuntime().addShutdownHook(onSignal);
             outcome = agent.run(new JsonObject()
@@ -86,6 +90,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
             remove(onSignal);
         } finally {
             ended.complete(outcome);
+console.turnOff();
         }
         if (outcome.exitCode() != 0) progress(outcome.why());
         return outcome.exitCode();

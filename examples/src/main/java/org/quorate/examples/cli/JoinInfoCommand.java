@@ -1,5 +1,6 @@
 package org.quorate.examples.cli;
 
+import org.quorate.examples.status.ConfigJson;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
     @Override
     public Integer call() {
         JoinInfo info = info(dataDir());
-        out().println(json ? report(info).toString() : info.encode());
+        out().println(json ? ConfigJson.joinInfo(info).toString() : info.encode());
         out().flush();
         return 0;
     }
@@ -42,22 +43,6 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         return node.joinInfo().orElseThrow(() -> new CliFailure(String.join("; ", node.warnings())));
     }
 
-    private static JsonObject report(JoinInfo info) {
-        List<JsonObject> links = new ArrayList<>();
-        info.links()
-                .forEach((link, address) ->
-                        links.add(new JsonObject().put("link", link).put("address", address)));
-        JsonObject totem = new JsonObject();
-        info.totem().forEach(totem::put);
-        return JsonObject.withSchema()
-                .put("joinInfo", info.encode())
-                .put("address", info.address())
-                .put("fingerprint", info.fingerprint())
-                .putText("node", info.node())
-                .put("cluster", info.clusterName())
-                .put("links", links)
-                .put("totem", totem);
-    }
 
     /** {@code quorate join-info inspect TEXT}. */
     @Command(name = "inspect", description = "Shows the contents of join information. Contacts no node.")
@@ -71,7 +56,7 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         @Override
         public Integer call() {
             JoinInfo info = JoinInfo.parse(text);
-            if (json) out().println(report(info));
+            if (json) out().println(ConfigJson.joinInfo(info));
             else print(info);
             out().flush();
             return 0;

@@ -114,7 +114,7 @@ class ChangeCommandsTest {
         if (refusal != null) return CompletableFuture.failedFuture(refusal);
         return switch (method) {
             case "compareConfig" ->
-                CompletableFuture.completedFuture(new ConfigComparison(6, 7, List.of("pear has version 5")));
+                CompletableFuture.completedFuture(new ConfigComparison(6, 7, List.of("pear has version 5"), ""));
             case "createJoinToken", "createReplacementToken" -> CompletableFuture.completedFuture("AAAA-BBBB");
             case "setJoinPassword" -> CompletableFuture.completedFuture(null);
             case "renewCertificate" -> CompletableFuture.completedFuture(Instant.parse("2028-01-02T10:20:30Z"));

@@ -1,5 +1,7 @@
 package org.quorate.examples.status;
 
+import org.quorate.ClusterConfig;
+import org.quorate.NodeConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +36,7 @@ import org.quorate.spi.QuorumState.NodeVotes;
 
 /** Snapshots made by hand. */
 public final class Samples {
+private static final ClusterConfig CONFIG = ClusterConfig.builder("orchard").node(NodeConfig.of(1, "apple", "10.0.0.1")).build();
     static final Instant DATE = Instant.parse("2026-01-02T10:20:30Z");
 
     private static final NodeId ONE = NodeId.of(1);
@@ -79,7 +82,7 @@ public final class Samples {
                         new PeerStatus(TWO, true, Duration.ofSeconds(25), "link 0 is up: answered 3 pings", List.of(0)),
                         new PeerStatus(TEN, false, Duration.ofSeconds(30), "no link has been up yet", List.of())),
                 links(),
-                Map.of("drop.signature", 4L, "sent", 1000L));
+                Map.of("drop.signature", 4L, "sent", 1000L), CONFIG);
     }
 
     /** A sound link and one that was never up. */
@@ -201,7 +204,7 @@ public final class Samples {
                                 "link 0 is up: sends data and answered a ping",
                                 List.of(0))),
                 List.of(sound, oneWay, lossy, noMtu),
-                Map.of("drop.not-authentic", 4L, "drop.wrong-address", 0L, "drop.duplicate", 123_456L, "sent", 1000L));
+                Map.of("drop.not-authentic", 4L, "drop.wrong-address", 0L, "drop.duplicate", 123_456L, "sent", 1000L), CONFIG);
     }
 
     /** Node 2 alone of three. */
@@ -236,6 +239,6 @@ public final class Samples {
                 decision,
                 List.of(),
                 List.of(),
-                Map.of());
+                Map.of(), CONFIG);
     }
 }

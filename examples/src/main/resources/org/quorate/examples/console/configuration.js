@@ -1,0 +1,64 @@
+// Addresses, votes and settings. Each value is a button that begins its change.
+import { html } from './lit-html.js';
+import { load } from './api.js';
+import * as edits from './edits.js';
+import { sentence } from './format.js';
+import { changeButton, empty, facts, panel, table, warningNotes, when } from './parts.js';
+import { state } from './state.js';
+
+const LINKS = [0, 1, 2, 3, 4, 5, 6, 7];
+
+const editable = (value, what, edit) =>
+  changeButton(value, edit, { look: 'text', label: `${value}: change ${what}`, otherwise: value });
+
+export function configurationPage() {
+  const { config } = state.status;
+  return html`${addresses(config)}<div class="two">${settings(config)} ${panel('corosync.conf', file())}</div>`;
+}
+
+function addresses({ nodes, links }) {
+  const numbers = links.map((each) => each.link);
+  const free = LINKS.find((link) => !numbers.includes(link));
+  const address = (node, link) =>
+    editable(node.addresses[link], `the address of ${node.name} on link ${link}`, () => edits.editAddress(node, link));
+  const row = (node) => [
+    node.name,
+    ...numbers.map((link) => address(node, link)),
+    editable(node.votes, `the votes of ${node.name}`, () => edits.editVotes(node)),
+  ];
+  const priority = (each) =>
+    editable(each.priority, `the priority of link ${each.link}`, () => edits.editPriority(each));
+  const remove = (link) => changeButton(`Remove link ${link}`, () => edits.removeLink(link));
+  const heads = ['Node', ...numbers.map((link) => `Link ${link}`), 'Votes'];
+  const tools = html`<div class="actions">
+    ${when(links.length > 1, () => numbers.map(remove))}
+    ${when(free !== undefined, () => changeButton('Add a link', () => edits.addLink(free)))}
+  </div>`;
+  const rows = [...nodes.map(row), ['Link priority', ...links.map(priority), '']];
+  return panel('Addresses and votes', table('Addresses', heads, rows), tools);
+}
+
+function settings(config) {
+  const timer = (what, setting, value) =>
+    editable(`${value} ms`, what, () => edits.editTimer(`Change ${what}`, setting, value));
+  const values = facts({
+    'Token timeout': timer('the token timeout', 'token', config.tokenMillis),
+    'For each node beyond two': timer('the token coefficient', 'coefficient', config.coefficientMillis),
+    Encryption: editable(`${config.cipher}, ${config.hash}`, 'the encryption', () => edits.editCrypto(config)),
+    'Two-node mode': editable(config.twoNode ? 'on' : 'off', 'two-node mode', () => edits.setTwoNode(!config.twoNode)),
+  });
+  return panel('Settings', html`${values}
+    <div class="actions inside">
+      ${changeButton('Replace the key', edits.rotateKey)}
+      ${changeButton('Reload', edits.reload, { needsQuorum: false })}
+    </div>`);
+}
+
+function file() {
+  const { value, problem } = load('GET /config', `${state.status.date} ${state.activity.events[0]?.id}`);
+  if (!value) return empty(problem ? sentence(problem.title) : 'Asking the members.');
+  return html`<div class="notes inside">
+    ${value.equal ? html`<p>All members have version ${value.running}.</p>` : warningNotes(value.differences)}
+    <pre class="diff" role="group" aria-label="Text of the file" tabindex="0"><span>${value.file}</span></pre>
+  </div>`;
+}

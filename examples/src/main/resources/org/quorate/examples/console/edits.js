@@ -1,0 +1,85 @@
+// The changes of nodes, links and settings: what each asks for, and its request.
+import { api, route } from './api.js';
+import { previewChange } from './change.js';
+import { ask } from './dialog.js';
+import { nodes, state } from './state.js';
+
+const IGNORE_PROBES = 'Ignore failed probes';
+const BOTH_HALVES = 'If the missing nodes run somewhere, both halves act and data may be lost.';
+
+function edit(title, fields, toChange) {
+  ask({ title, fields, verb: 'Preview' }, (values, close) => {
+    close();
+    previewChange({ title, ...toChange(values) });
+  });
+}
+
+function editNumber(title, field, change) {
+  const toChange = (values) => ({ ...change, body: { [field.name]: Number(values[field.name]) } });
+  edit(title, [{ ...field, type: 'number' }], toChange);
+}
+
+export function editVotes({ name, votes }) {
+  const field = { name: 'votes', label: 'Votes', value: votes };
+  editNumber(`Change the votes of ${name}`, field, { request: route`PATCH /nodes/${name}` });
+}
+
+export function editPriority({ link, priority }) {
+  const hint = '0 to 255. Data runs on the working link with the highest priority.';
+  const field = { name: 'priority', label: 'Priority', value: priority, hint };
+  editNumber(`Change the priority of link ${link}`, field, { request: `PATCH /links/${link}`, link });
+}
+
+export function editTimer(title, setting, value) {
+  editNumber(title, { name: 'millis', label: 'Milliseconds', value }, { request: `PUT /config/${setting}` });
+}
+
+export function editAddress({ name, addresses }, link) {
+  const request = route`PUT /links/${link}/nodes/${name}`;
+  const fields = [{ name: 'address', label: 'Address', value: addresses[link] }];
+  edit(`Move ${name} on link ${link}`, fields, (body) => ({ request, body, force: IGNORE_PROBES }));
+}
+
+export function addLink(link) {
+  const fields = nodes().map(({ name }) => ({ name, label: `Address of ${name}` }));
+  edit(`Add link ${link}`, fields, (values) => ({
+    request: `PUT /links/${link}`,
+    body: { addresses: Object.entries(values).map(([node, address]) => ({ node, address })) },
+    force: IGNORE_PROBES,
+  }));
+}
+
+export function editCrypto({ cipher, hash }) {
+  const fields = [
+    { name: 'cipher', label: 'Cipher', value: cipher, choices: ['aes256', 'aes192', 'aes128', 'none'] },
+    { name: 'hash', label: 'Hash', value: hash, choices: ['sha512', 'sha384', 'sha256', 'sha1', 'md5', 'none'] },
+  ];
+  edit('Change the encryption', fields, (body) => ({ request: 'PUT /config/crypto', body }));
+}
+
+export const removeLink = (link) => previewChange({ title: 'Remove a link', request: `DELETE /links/${link}` });
+export const rotateKey = () => previewChange({ title: 'A new cluster key', request: 'POST /config/key-rotations' });
+export const setTwoNode = (on) =>
+  previewChange({ title: 'Two-node mode', request: 'PUT /config/two-node', body: { on } });
+
+export function removeNode({ name, nodeId }) {
+  const change = { title: `Remove ${name} for good`, confirm: name };
+  if (nodeId === state.status.nodeId) previewChange({ ...change, request: 'POST /cluster/leave' });
+  else previewChange({ ...change, request: route`DELETE /nodes/${name}`, force: 'Remove with force' });
+}
+
+export function reload() {
+  const text = 'All nodes read their corosync.conf again.';
+  ask({ title: 'Reload the configuration', text, verb: 'Reload on all nodes' }, () => api('POST /config/reloads'));
+}
+
+export function lowerExpectedVotes() {
+  const votes = state.status.quorum.totalVotes;
+  const question = { title: `Lower the expected votes to ${votes}`, text: BOTH_HALVES, confirm: 'they are off' };
+  ask({ ...question, verb: 'Lower expected votes' }, () => api('PUT /quorum/expected-votes', { votes }));
+}
+
+export function cancelWait() {
+  const question = { title: 'Stop waiting for all nodes', text: BOTH_HALVES, confirm: 'they are off' };
+  ask({ ...question, verb: 'Stop waiting' }, () => api('DELETE /quorum/waiting'));
+}

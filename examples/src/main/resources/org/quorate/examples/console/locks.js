@@ -1,0 +1,83 @@
+// Locks, elections and services. A lock cannot be released by force: its holder would still believe in its lease.
+import { html } from './lit-html.js';
+import { api, load, route } from './api.js';
+import { ask } from './dialog.js';
+import { duration, moment } from './format.js';
+import { changeButton, empty, note, panel, problemNotes, table, when } from './parts.js';
+import { nodeName, nodes, state } from './state.js';
+
+const action = (text, subject, change) => changeButton(text, change, { look: 'text', label: `${text} ${subject}` });
+
+export function locksPage() {
+  const locks = load('GET /locks', state.heardAt);
+  const services = load('GET /services', state.heardAt);
+  if (!locks.value || !services.value) return problemNotes(locks.problem ?? services.problem);
+  const { freezeMillis } = services.value;
+  const tools = html`<div class="actions">
+    ${freezeMillis ? changeButton('End the freeze', thaw) : changeButton('Freeze', freeze)}
+  </div>`;
+  return html`${when(freezeMillis, () => note('warn', `Frozen: leases last ${duration(freezeMillis / 1000)}.`))}
+    ${panel('Locks and elections', lockTable(locks.value), tools)}
+    ${panel('Services', serviceTable(services.value))}
+    ${panel('Maintenance', maintenanceTable(services.value))}`;
+}
+
+function lockTable({ locks }) {
+  if (!locks.length) return empty('No lock is held. Try “quorate lock” on a node.');
+  const row = ({ name, nodeId, present, since, token, waiting }) => [
+    name,
+    nodeName(nodeId) + (present ? '' : ' (lost; waiting for its lease to expire)'),
+    since ? moment(since) : 'not started',
+    token,
+    waiting.map(nodeName).join(', ') || 'nobody',
+  ];
+  return table('Locks', ['Name', 'Holder', 'Since', 'Fencing token', 'Waiting'], locks.map(row));
+}
+
+function serviceTable({ services }) {
+  if (!services.length) return empty('No node offers a service. Applications do that with singleton().');
+  const row = ({ name, state: phase, nodeId, message }) => [
+    name,
+    phase.toLowerCase(),
+    nodeId ? nodeName(nodeId) : 'none',
+    message,
+    [action('Move', name, () => move(name, nodeId)), action('Reset', name, () => reset(name))],
+  ];
+  return table('Services', ['Name', 'State', 'Node', 'Details', 'Actions'], services.map(row));
+}
+
+function maintenanceTable({ maintenance }) {
+  const row = ({ name }) => {
+    const on = maintenance.includes(name);
+    const verb = on ? 'End maintenance' : 'Begin maintenance';
+    const text = 'A node in maintenance gets no services, and those that it has move away.';
+    const send = () => api(route`PUT /nodes/${name}/maintenance`, { on: !on });
+    const toggle = () => ask({ title: `Maintenance of ${name}`, text, verb }, send);
+    return [name, on ? 'in maintenance' : 'may run services', action(verb, `of ${name}`, toggle)];
+  };
+  return table('Maintenance', ['Node', 'State', 'Actions'], nodes().map(row));
+}
+
+function move(name, from) {
+  const choices = state.status.members.filter((node) => node.nodeId !== from).map((node) => node.name);
+  const question = { title: `Move ${name}`, text: 'It stops before it starts on the other node.', verb: 'Move' };
+  const fields = [{ name: 'node', label: 'To node', choices }];
+  ask({ ...question, fields }, (body) => api(route`POST /services/${name}/moves`, body));
+}
+
+function reset(name) {
+  const text = 'The nodes on which it has failed are tried again.';
+  ask({ title: `Reset ${name}`, text, verb: 'Reset' }, () => api(route`POST /services/${name}/resets`));
+}
+
+function freeze() {
+  const text = 'A node that is cut off keeps its locks this long, and those of a dead node wait this long.';
+  const fields = [{ name: 'minutes', label: 'Minutes', type: 'number', value: 10 }];
+  const send = ({ minutes }) => api('PUT /freeze', { millis: 60000 * minutes });
+  ask({ title: 'Freeze for work on the network', text, fields, verb: 'Freeze' }, send);
+}
+
+function thaw() {
+  const text = 'A node that is away keeps its long lease until it returns.';
+  ask({ title: 'End the freeze', text, verb: 'End the freeze' }, () => api('DELETE /freeze'));
+}

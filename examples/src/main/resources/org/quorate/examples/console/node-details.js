@@ -1,0 +1,53 @@
+// The side sheet of one node: everything about its links, and its actions.
+import { html } from './lit-html.js';
+import { load } from './api.js';
+import { openDialog } from './dialog.js';
+import { editAddress, editVotes, removeNode } from './edits.js';
+import { count, duration, millis, percent, sentence } from './format.js';
+import { button, changeButton, facts, when } from './parts.js';
+import { nodeName, nodes, state } from './state.js';
+
+export function showNode(id) {
+  const view = (close) => {
+    const node = nodes().find((each) => each.nodeId === id);
+    return html`<div class="body">${node ? details(node, close) : 'This node is no longer in the cluster.'}</div>
+      <footer>${button('Close', close)}</footer>`;
+  };
+  openDialog(nodeName(id), view, { look: 'side' });
+}
+
+function details(node, close) {
+  const { links, members, nodeId: self } = load('GET /cluster', state.heardAt).value ?? state.status;
+  const attributes = members.find((each) => each.nodeId === node.nodeId)?.attributes;
+  const action = (text, edit, options) => {
+    const replaceSheet = () => {
+      close();
+      edit(node);
+    };
+    return changeButton(text, replaceSheet, options);
+  };
+  const section = ([number, address]) => {
+    const link = links.find((each) => each.peer === node.nodeId && each.link === Number(number));
+    const options = { look: 'text', otherwise: address, label: `${address}: change the address on link ${number}` };
+    return html`<h3>Link ${number}: ${action(address, () => editAddress(node, number), options)}</h3>
+      ${when(link, () => linkFacts(link))}`;
+  };
+  return html`${facts({ ...attributes, 'Node id': node.nodeId, Votes: node.votes })}
+    <div class="actions">
+      ${action('Change votes', editVotes)}
+      ${action(node.nodeId === self ? 'Leave the cluster' : 'Remove from the cluster', removeNode)}
+    </div>
+    ${Object.entries(node.addresses).map(section)}`;
+}
+
+const linkFacts = (link) =>
+  facts({
+    State: `${link.up ? 'up' : 'down'} for ${duration(link.stateAgeMicros / 1e6)}`,
+    'Carries data': link.active ? 'yes' : 'no',
+    Diagnosis: sentence(link.diagnosisText),
+    'Round trip': `${millis(link.latencyP50Micros)} median, ${millis(link.latencyP99Micros)} for the slowest 1 %`,
+    Loss: percent(1000 * (link.recentLoss ?? -1)),
+    'Last answer': link.lastPongAgeMicros === null ? 'none' : `${duration(link.lastPongAgeMicros / 1e6)} ago`,
+    MTU: count(link.mtu, 'byte'),
+    Traffic: `${count(link.sentBytes, 'byte')} sent, ${count(link.receivedBytes, 'byte')} received`,
+  });

@@ -1,0 +1,100 @@
+// Small templates that several pages use.
+import { html, nothing } from './lit-html.js';
+import { capital, duration, sentence } from './format.js';
+import { isAdmin, isStale, secondsSince, state } from './state.js';
+
+export const ICONS = { info: 'flag', good: 'here', warn: 'warn', fault: 'cross' };
+
+export const icon = (name) => html`<svg aria-hidden="true"><use href="#icon-${name}"></use></svg>`;
+export const when = (condition, template) => (condition ? template() : nothing);
+export const empty = (text) => html`<p class="empty">${text}</p>`;
+export const absence = (since) => (since ? `missing for ${duration(secondsSince(since))}` : 'not seen yet');
+export const found = (name, content) => html`<div class="found">${icon(name)}<span>${content}</span></div>`;
+
+export const panel = (title, content, tools = nothing) =>
+  html`<section class="panel" aria-label=${title}>
+    <header><h2>${title}</h2>${tools}</header>
+    ${content}
+  </section>`;
+
+export const facts = (values) =>
+  html`<dl class="facts">
+    ${Object.entries(values).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}
+  </dl>`;
+
+/** A table whose first column names the row. */
+export function table(label, heads, rows) {
+  const row = ([name, ...cells]) =>
+    html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`;
+  return html`<div class="scroll" role="group" aria-label=${label} tabindex="0">
+    <table class="plain">
+      <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
+      <tbody>${rows.map(row)}</tbody>
+    </table>
+  </div>`;
+}
+
+export const note = (severity, content, action = nothing) =>
+  html`<div class="note ${severity}">${icon(ICONS[severity])}<span>${content}</span>${action}</div>`;
+
+export const warningNotes = (warnings = []) => warnings.map((warning) => note('warn', sentence(warning)));
+
+export function problemNotes(problem) {
+  if (!problem) return nothing;
+  const messages = new Set(problem.problems.length ? problem.problems.map((each) => each.message) : [problem.title]);
+  return html`<div class="notes" role="alert">${[...messages].map((each) => note('fault', sentence(each)))}</div>`;
+}
+
+export const button = (text, action, look = 'button quiet', label = nothing) =>
+  html`<button type="button" class=${look} aria-label=${label} @click=${action}>${text}</button>`;
+
+/** A button that changes something. Viewers see `otherwise`. If it cannot work, it is disabled and says why. */
+export function changeButton(text, action, options = {}) {
+  const { look = 'button quiet', label = nothing, needsQuorum = true, otherwise = nothing } = options;
+  if (!isAdmin()) return otherwise;
+  let obstacle = needsQuorum && !state.status.quorate ? 'Nothing can be changed without quorum' : '';
+  if (isStale()) obstacle = 'The node does not answer';
+  return html`<button type="button" class=${look} aria-label=${label} title=${obstacle || nothing}
+    ?disabled=${obstacle} @click=${action}>${text}</button>`;
+}
+
+export const submitButton = (text) => html`<button class="button" ?disabled=${isStale()}>${text}</button>`;
+
+/** A labelled input, or a select if it has `choices`. The browser keeps what is typed. */
+export function field({ name, label, value = '', type = 'text', hint, choices, list = nothing, optional = false }) {
+  const option = (choice) => html`<option ?selected=${choice === value}>${choice}</option>`;
+  const control = choices
+    ? html`<select name=${name}>${choices.map(option)}</select>`
+    : html`<input name=${name} type=${type} value=${value} list=${list} ?required=${!optional}
+        autocomplete="off" spellcheck="false">`;
+  return html`<label class="field"><b>${label}</b>${control}${when(hint, () => html`<small>${hint}</small>`)}</label>`;
+}
+
+/** Returns a listener that passes the values of a form to `action`. */
+export const submitting = (action) => (event) => {
+  event.preventDefault();
+  action(Object.fromEntries(new FormData(event.target)));
+};
+
+/** The steps of an operation that is running. */
+export function progress({ title, steps }) {
+  const last = steps.at(-1);
+  const step = (each) =>
+    html`<li class=${each === last ? 'now' : ''}>${icon(each === last ? 'busy' : 'done')}${capital(each.message)}</li>`;
+  return html`<div class="work">
+    <h3>${title}</h3>
+    <progress aria-label=${title} value=${last?.fraction ?? nothing}></progress>
+    <ol class="steps">${steps.map(step)}</ol>
+  </div>`;
+}
+
+/** The progress or the result of an operation. */
+export function outcome(operation) {
+  if (!operation) return nothing;
+  if (operation.state === 'RUNNING') return progress(operation);
+  if (operation.state === 'FAILED') return problemNotes(operation.problem);
+  const { configVersion, warnings, notApplied } = operation.report;
+  const version = configVersion ? `The configuration has version ${configVersion}.` : '';
+  return html`<div role="status">${found('check', html`<b>Done.</b> ${version}`)}</div>
+    ${warningNotes(warnings ?? notApplied?.map((setting) => `not applied until a restart: ${setting}`))}`;
+}

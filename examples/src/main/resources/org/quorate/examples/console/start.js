@@ -1,0 +1,131 @@
+// The page of a node without a cluster: create one, or join one.
+import { html } from './lit-html.js';
+import { api, attempt, load } from './api.js';
+import { button, empty, field, found, outcome, problemNotes, submitButton, submitting, when } from './parts.js';
+import { isAdmin, isMember, onUpdate, operation, set, state } from './state.js';
+
+const MAX_LINKS = 8;
+
+const create = { links: 1 };
+const join = { links: 1, info: null, isManual: false };
+
+const forgetJoin = () => Object.assign(join, { info: null, isManual: false, id: null, problem: null });
+const ownAddresses = () => load('GET /addresses').value?.addresses ?? [];
+const wasRemoved = () => state.status.overview.band === 'removed';
+
+onUpdate(() => {
+  if (!isMember()) return;
+  forgetJoin();
+  create.id = null;
+});
+
+export function startPage() {
+  if (!isAdmin()) return empty('This session is read-only. An administrator can create or join a cluster.');
+  const option = (own) => html`<option value=${own.address}>on ${own.interface}</option>`;
+  const choice = () => html`<div class="two">${when(!wasRemoved(), createForm)}${pasteForm()}</div>`;
+  return html`<datalist id="addresses">${ownAddresses().map(option)}</datalist>
+    ${join.info || join.isManual ? html`<div class="sheet">${joinForm()}</div>` : choice()}`;
+}
+
+function form(model, title, fields, buttons, action) {
+  const running = operation(model.id);
+  const submit = (values) => running?.state !== 'RUNNING' && attempt(model, () => action(values));
+  return html`<form class="dialog" aria-label=${title} @submit=${submitting(submit)}>
+    <header><h2>${title}</h2></header>
+    <div class="body">${fields} ${outcome(running)} ${problemNotes(model.problem)}</div>
+    <footer>${buttons}</footer>
+  </form>`;
+}
+
+function createForm() {
+  const hint = 'Up to 15 letters, digits and hyphens. It cannot be changed later.';
+  const fields = [field({ name: 'name', label: 'Cluster name', hint }), freeLinks(create), nodeFields()];
+  return form(create, 'Create a cluster', fields, submitButton('Create cluster'), async (values) => {
+    create.id = (await api('POST /cluster', { name: values.name, ...node(values) })).id;
+  });
+}
+
+function pasteForm() {
+  const fields = html`<div class="field">
+    <b>Join information</b>
+    <textarea name="text" rows="3" required aria-label="Join information" placeholder="Paste it here"></textarea>
+    <small>
+      From a node of the cluster: “Add a node”, then “Copy information”.
+      ${button('Type it in instead', () => set(join, { isManual: true, problem: null }), 'text')}
+    </small>
+  </div>`;
+  return form(join, 'Join a cluster', fields, submitButton('Continue'), async (values) => {
+    join.info = await api('POST /join-info/inspect', values);
+    requestAnimationFrame(() => document.querySelector('[name=secret]')?.focus());
+  });
+}
+
+function joinForm() {
+  const { info } = join;
+  const mayForce = wasRemoved() || operation(join.id)?.problem?.problems.some((each) => each.forceable);
+  const fields = html`<p>Nothing is changed on either side until everything has been checked.</p>
+    ${info ? member(info) : memberFields()}
+    <div class="pair">
+      ${field({ name: 'kind', label: 'Join with', choices: ['token', 'password'] })}
+      ${field({ name: 'secret', label: 'Token or password', type: 'password' })}
+    </div>
+    ${info ? info.links.map(matchingLink) : freeLinks(join)} ${nodeFields()}
+    ${when(mayForce, () => html`<label>
+      <input type="checkbox" name="force"> Join with force. Files of a former cluster move to a backup.
+    </label>`)}`;
+  const buttons = [button('Cancel', () => set(forgetJoin())), submitButton(`Join ${info?.cluster ?? 'cluster'}`)];
+  return form(join, 'Join a cluster', fields, buttons, async ({ kind, secret, address, fingerprint, ...values }) => {
+    const body = { info: info?.joinInfo, address, fingerprint, [kind]: secret, force: 'force' in values };
+    join.id = (await api('POST /cluster/join', { ...body, ...node(values) })).id;
+  });
+}
+
+const member = ({ cluster, node: name, address, fingerprint }) =>
+  found('check', html`<b>${cluster}</b>, by way of ${name ?? 'a node'} at ${address}<br><code>${fingerprint}</code>`);
+
+const memberFields = () => [
+  field({ name: 'address', label: 'Address of a member' }),
+  field({ name: 'fingerprint', label: 'Its fingerprint', hint: 'Run “quorate join-info --json” there to see it.' }),
+];
+
+const linkField = (link, more) =>
+  field({ name: `link${link}`, label: `Address of this machine on link ${link}`, list: 'addresses', ...more });
+
+/** Proposes the own address that is in the network of the member. */
+function matchingLink({ link, address }) {
+  const own = join.info.addresses.find((each) => each.neighbours.includes(address));
+  const network = own ? `same network as ${own.interface}` : 'this machine has no address in that network';
+  return linkField(link, { value: own?.address, hint: `The member has ${address}: ${network}.` });
+}
+
+function freeLinks(model) {
+  const proposal = (link) => linkField(link, { value: ownAddresses()[link]?.address });
+  const resize = (text, by) => button(text, () => set(model, { links: model.links + by }), 'text');
+  return html`${[...Array(model.links).keys()].map(proposal)}
+    <small class="sub">
+      Two separate networks keep the cluster together when one fails.
+      ${when(model.links < MAX_LINKS, () => resize('Add a link', 1))}
+      ${when(model.links > 1, () => resize('Remove the last link', -1))}
+    </small>`;
+}
+
+const nodeFields = () =>
+  html`${field({ name: 'node', label: 'Name of this node', value: state.status.host.split('.')[0] })}
+    <details>
+      <summary>Node id and votes</summary>
+      <div class="pair">
+        ${field({ name: 'nodeId', label: 'Node id', type: 'number', optional: true, hint: 'Default: the next free' })}
+        ${field({ name: 'votes', label: 'Votes', type: 'number', optional: true, hint: 'Default: 1' })}
+      </div>
+    </details>`;
+
+function node(values) {
+  const number = (text) => (text ? Number(text) : undefined);
+  const links = [...Array(MAX_LINKS).keys()].map((link) => ({ link, address: values[`link${link}`]?.trim() }));
+  return {
+    nodeName: values.node,
+    nodeId: number(values.nodeId),
+    votes: number(values.votes),
+    links: links.filter((each) => each.address),
+  };
+}

@@ -1,0 +1,118 @@
+// The tree of the store and one of its values. An edit only replaces the version on which it began.
+import { html } from './lit-html.js';
+import { api, attempt, load, route } from './api.js';
+import { ask } from './dialog.js';
+import { count, moment, sentence } from './format.js';
+import { button, changeButton, empty, note, panel, problemNotes, when } from './parts.js';
+import { isAdmin, nodeName, set, state } from './state.js';
+
+const MAX_EDITED_BYTES = 60000;
+
+/** `draft` has the typed `text` and the `entry` on which the edit began. */
+const model = { open: new Set(), path: null, draft: null };
+
+const read = (request) => load(request, state.sample?.storeVersion);
+const select = (path) => set(model, { path, draft: null, problem: null });
+
+export function storePage() {
+  const status = load('GET /store', state.heardAt).value;
+  const tools = html`<span class="sub">${when(status, () => `version ${status.version}`)}</span>
+    <div class="actions">${changeButton('New value', create)}</div>`;
+  return html`${when(status && !status.writable, () => note('fault', sentence(status.message)))}
+    <div class="two">
+      ${panel('Store', html`<div class="tree inside">${directory('')}</div>`, tools)}
+      ${panel(model.path ?? 'Value', model.path ? selected() : empty('Choose a value in the tree.'))}
+    </div>`;
+}
+
+function directory(path) {
+  const { value } = read(route`GET /store/directories/${path}`);
+  return when(value, () => html`<ul>
+    ${value.entries.map(branch)} ${when(!value.entries.length, () => html`<li class="sub">No values yet.</li>`)}
+    ${when(value.omitted, () => html`<li class="sub">${value.omitted} more; the command line lists them all.</li>`)}
+  </ul>`);
+}
+
+function branch({ path, directory: isDirectory }) {
+  const name = path.split('/').at(-1);
+  if (!isDirectory) {
+    return html`<li><button aria-current=${path === model.path} @click=${() => select(path)}>${name}</button></li>`;
+  }
+  const isOpen = model.open.has(path);
+  const toggle = () => {
+    if (!model.open.delete(path)) model.open.add(path);
+    select(path);
+  };
+  return html`<li>
+    <button aria-expanded=${isOpen} @click=${toggle}>${name}/</button>${when(isOpen, () => directory(path))}
+  </li>`;
+}
+
+function selected() {
+  const { value: current, problem } = read(route`GET /store/entries/${model.path}`);
+  const { draft } = model;
+  const entry = current ?? draft?.entry;
+  if (!entry) return empty(problem ? sentence(problem.title) : '');
+  const isOwn = entry.path.split('/')[0] === 'quorate';
+  const isOvertaken = draft && !model.busy && (current ? current.version !== draft.version : draft.version);
+  const writer = entry.writer ? `by ${nodeName(entry.writer)}, ` : '';
+  return html`<div class="notes inside">
+    <p class="sub">version ${entry.version}, ${writer}${moment(entry.time)}</p>
+    ${when(!entry.directory, () => editor(entry, isOwn))}
+    ${isOvertaken ? conflict(current, problem) : problemNotes(model.problem)}
+    <div class="actions">
+      ${when(draft && !isOvertaken, () => changeButton('Save', save, { look: 'button' }))}
+      ${isOwn ? 'The cluster maintains this entry itself.' : changeButton('Delete', () => remove(entry))}
+    </div>
+  </div>`;
+}
+
+function editor(entry, isOwn) {
+  const isText = 'text' in entry;
+  // A text area would drop carriage returns.
+  const isEditable = isAdmin() && !isOwn && isText && !entry.text.includes('\r') && entry.bytes <= MAX_EDITED_BYTES;
+  const type = ({ target }) =>
+    set(model, { draft: { entry, version: entry.version, ...model.draft, text: target.value } });
+  return html`<label class="field">
+    <b>${isText ? 'Value' : 'Value in Base64'}, ${count(entry.bytes, 'byte')}${isEditable ? '' : ', read-only'}</b>
+    <textarea name="value" rows="10" spellcheck="false" ?readonly=${!isEditable} @input=${type}
+      .value=${model.draft?.text ?? entry.text ?? entry.base64}></textarea>
+  </label>`;
+}
+
+function conflict(current, problem) {
+  const news = current
+    ? html`<b>Changed by ${nodeName(current.writer)} while you typed:</b> <code>${current.text?.slice(0, 300)}</code>`
+    : sentence(problem.title);
+  const keepMine = () => set(model, { draft: { ...model.draft, version: current?.version }, problem: null });
+  return html`<div role="alert">${note('warn', news)}</div>
+    <div class="actions">${button('Use theirs', () => select(model.path))} ${button('Keep mine', keepMine)}</div>`;
+}
+
+function save() {
+  attempt(model, async () => {
+    await api(route`PUT /store/entries/${model.path}`, { text: model.draft.text }, model.draft.version);
+    model.draft = null;
+  });
+}
+
+function create() {
+  const fields = [
+    { name: 'path', label: 'Path', hint: 'Such as limits/orders' },
+    { name: 'text', label: 'Value', optional: true },
+  ];
+  ask({ title: 'New value', fields, verb: 'Create' }, async ({ path, text }) => {
+    await api(route`PUT /store/entries/${path}`, { text });
+    path.split('/').forEach((name, depth, names) => model.open.add(names.slice(0, depth).join('/')));
+    select(path);
+  });
+}
+
+function remove({ path, version, directory: isDirectory }) {
+  const text = `${isDirectory ? 'Everything in it is deleted, too. ' : ''}This cannot be undone.`;
+  const question = { title: `Delete ${path}`, text, confirm: isDirectory && path };
+  ask({ ...question, verb: 'Delete on all nodes' }, async () => {
+    select(null);
+    await api(route`DELETE /store/entries/${path}`, {}, version);
+  });
+}
