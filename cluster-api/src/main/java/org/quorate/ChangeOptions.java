@@ -1,8 +1,8 @@
 package org.quorate;
 
-import java.util.OptionalLong;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -25,16 +25,21 @@ public final class ChangeOptions {
     private final SortedSet<NodeId> prepared;
     private final Duration timeout;
     private final Consumer<Progress> progress;
-private final OptionalLong requiredVersion;
+    private final OptionalLong requiredVersion;
 
     private ChangeOptions(
-            boolean forced, boolean dryRun, SortedSet<NodeId> prepared, Duration timeout, Consumer<Progress> progress, OptionalLong requiredVersion) {
+            boolean forced,
+            boolean dryRun,
+            SortedSet<NodeId> prepared,
+            Duration timeout,
+            Consumer<Progress> progress,
+            OptionalLong requiredVersion) {
         this.forced = forced;
         this.dryRun = dryRun;
         this.prepared = Collections.unmodifiableSortedSet(prepared);
         this.timeout = timeout;
         this.progress = progress;
-this.requiredVersion = requiredVersion;
+        this.requiredVersion = requiredVersion;
     }
 
     /** Returns a copy that makes a change that would otherwise be rejected, where the operation supports it. */
@@ -93,7 +98,9 @@ this.requiredVersion = requiredVersion;
     }
 
     /** Returns the version of {@link #ifVersion}; empty if any version may be changed. */
-    public OptionalLong requiredVersion() { return requiredVersion; }
+    public OptionalLong requiredVersion() {
+        return requiredVersion;
+    }
 
     /** Returns the timeout. */
     public Duration timeout() {

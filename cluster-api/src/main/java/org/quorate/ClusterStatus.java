@@ -16,9 +16,9 @@ public interface ClusterStatus {
     long configVersion();
 
     /** Returns the configuration in use. It contains no key. */
-ClusterConfig config();
+    ClusterConfig config();
 
-/** Returns the name of the transport. */
+    /** Returns the name of the transport. */
     String transport();
 
     /** Whether packets are authenticated; they are usually encrypted, too. */

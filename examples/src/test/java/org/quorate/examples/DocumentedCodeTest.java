@@ -28,6 +28,7 @@ class DocumentedCodeTest {
             import java.time.Duration;
             import java.util.*;
             import org.quorate.*;
+            import org.quorate.examples.console.*;
             import org.quorate.testing.TestCluster;
 
             abstract class Page {
@@ -41,7 +42,8 @@ class DocumentedCodeTest {
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/getting-started.md", "docs/operating.md", "docs/store.md"})
+    @ValueSource(
+            strings = {"README.md", "docs/getting-started.md", "docs/operating.md", "docs/store.md", "docs/console.md"})
     void compiles(String page) throws IOException {
         List<String> blocks = CODE.matcher(Files.readString(Path.of("..", page)))
                 .results()

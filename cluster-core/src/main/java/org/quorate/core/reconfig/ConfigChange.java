@@ -174,7 +174,7 @@ final class ConfigChange {
         edited = present.map(CommittedConfig::storeVersion).orElse(0L);
         present.ifPresent(keeper::install);
         Stored stored = files.read();
-checkVersion(stored.version());
+        checkVersion(stored.version());
         Planned planned = new ChangePlan(stored, cluster.self(), files.certificate(), host, random).make(wish, present);
         warnings.addAll(planned.warnings());
         List<Objection> objections = new ArrayList<>(planned.objections());
@@ -194,11 +194,14 @@ checkVersion(stored.version());
     }
 
     private void checkVersion(long version) {
-long required = options.requiredVersion().orElse(version);
-if (required != version && !wish.isUndo()) throw refused(Kind.VERSION_DIFFERS, "the configuration has version " + version + ", not " + required + "; look at it and try again");
-}
+        long required = options.requiredVersion().orElse(version);
+        if (required != version && !wish.isUndo())
+            throw refused(
+                    Kind.VERSION_DIFFERS,
+                    "the configuration has version " + version + ", not " + required + "; look at it and try again");
+    }
 
-private ChangeReport report(Stored stored, Planned planned, List<Objection> objections) {
+    private ChangeReport report(Stored stored, Planned planned, List<Objection> objections) {
         return new ChangeReport(
                 planned.what(),
                 options.isDryRun() ? OptionalLong.empty() : OptionalLong.of(planned.version()),

@@ -30,8 +30,8 @@ public record Objection(int node, Kind kind, String message) {
         NOT_TAKING_PART,
         /** The configuration has changed since the request, or a member has another one. */
         BASE_DIFFERS,
-/** The configuration does not have the version that the caller requires. */
-VERSION_DIFFERS,
+        /** The configuration does not have the version that the caller requires. */
+        VERSION_DIFFERS,
         /** A member cannot use the new configuration. */
         INVALID_HERE,
         /** A new address is not a local address of its node. */

@@ -41,9 +41,11 @@ final class PeerComparison {
                 .text();
     }
 
-    private static String publicText(Stored stored) { return stored.conf().inlineKey().isEmpty() ? stored.text() : ""; }
+    private static String publicText(Stored stored) {
+        return stored.conf().inlineKey().isEmpty() ? stored.text() : "";
+    }
 
-ConfigComparison compare() {
+    ConfigComparison compare() {
         long running = cluster.runningVersion();
         if (running != stored.version())
             lines.add("this node uses version " + running + ", but its data directory contains version "

@@ -1,10 +1,10 @@
 package org.quorate.core.runtime;
 
-import org.quorate.ClusterConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterStatus;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
@@ -130,7 +130,8 @@ public final class Snapshots {
             Quorum quorum,
             List<PeerStatus> peers,
             List<LinkStatus> links,
-            Map<String, Long> counters, ClusterConfig config)
+            Map<String, Long> counters,
+            ClusterConfig config)
             implements ClusterStatus {
         /** Copies the collections. */
         public StatusSnapshot {

@@ -140,6 +140,7 @@ final class StatusTracker {
                 present.quorum(),
                 peers,
                 links,
-                sums, config);
+                sums,
+                config);
     }
 }

@@ -312,19 +312,20 @@ class LiveChangesTest {
     }
 
     @Test
-void onlyOneOfTwoChangesOfTheSameVersionIsMade() throws Exception {
-try (ChangeLab lab = new ChangeLab(folder, 2)) {
-lab.startAll();
-var first = lab.service(1).change(new ConfEdit.Token(4000), PLAIN.ifVersion(1));
-var second = lab.service(2).change(new ConfEdit.Token(5000), PLAIN.ifVersion(1));
-until("both have ended", () -> first.isDone() && second.isDone());
-assertThat(first.isCompletedExceptionally()).isNotEqualTo(second.isCompletedExceptionally());
-assertThat(refusal(lab.service(1).change(new ConfEdit.Token(6000), PLAIN.ifVersion(1)))).containsExactly("VERSION_DIFFERS");
-assertThat(lab.text(1)).contains("config_version: 2");
-}
-}
+    void onlyOneOfTwoChangesOfTheSameVersionIsMade() throws Exception {
+        try (ChangeLab lab = new ChangeLab(folder, 2)) {
+            lab.startAll();
+            var first = lab.service(1).change(new ConfEdit.Token(4000), PLAIN.ifVersion(1));
+            var second = lab.service(2).change(new ConfEdit.Token(5000), PLAIN.ifVersion(1));
+            until("both have ended", () -> first.isDone() && second.isDone());
+            assertThat(first.isCompletedExceptionally()).isNotEqualTo(second.isCompletedExceptionally());
+            assertThat(refusal(lab.service(1).change(new ConfEdit.Token(6000), PLAIN.ifVersion(1))))
+                    .containsExactly("VERSION_DIFFERS");
+            assertThat(lab.text(1)).contains("config_version: 2");
+        }
+    }
 
-@Test
+    @Test
     void aNodeThatIsRemovedIsToldAndGetsNoNewKey() throws Exception {
         try (ChangeLab lab = new ChangeLab(folder, 3)) {
             lab.startAll();

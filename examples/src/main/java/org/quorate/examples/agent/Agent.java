@@ -81,12 +81,16 @@ public final class Agent {
     }
 
     /** Returns the commands that this agent executes. */
-public AgentCommands commands() { return commands; }
+    public AgentCommands commands() {
+        return commands;
+    }
 
-/** Returns the log of this agent. */
-public EventLog events() { return events; }
+    /** Returns the log of this agent. */
+    public EventLog events() {
+        return events;
+    }
 
-/** Prints the messages of a group. Call this before {@link #run}. */
+    /** Prints the messages of a group. Call this before {@link #run}. */
     public void printGroup(String name) {
         onStart(started -> GroupCommands.listen(
                 started,
@@ -216,7 +220,7 @@ public EventLog events() { return events; }
             if (failure == null) request.succeed(ChangeCommands.json(report));
             else request.fail(failure);
             if (options.isDryRun()) return;
-if (failure == null)
+            if (failure == null)
                 left(new ClusterException(
                         Code.NOT_IN_CLUSTER,
                         "the node has left its cluster; create one with 'quorate create' or join one with"

@@ -1,6 +1,5 @@
 package org.quorate.examples.agent;
 
-import java.util.function.UnaryOperator;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
@@ -73,31 +73,43 @@ public final class AgentCommands {
     }
 
     /** Returns the commands for a node that an application runs without an agent. */
-public static AgentCommands of(ClusterManager running) {
-CompletableFuture<ClusterManager> node = CompletableFuture.completedFuture(running);
-return new AgentCommands(() -> node, Map.of("leave", r -> r.answer(running.admin().with(ChangeCommands.options(r)).leave(), ChangeCommands::json)));
-}
+    public static AgentCommands of(ClusterManager running) {
+        CompletableFuture<ClusterManager> node = CompletableFuture.completedFuture(running);
+        return new AgentCommands(
+                () -> node,
+                Map.of(
+                        "leave",
+                        r -> r.answer(
+                                running.admin().with(ChangeCommands.options(r)).leave(), ChangeCommands::json)));
+    }
 
-/** Returns the node: incomplete while it is starting, failed while there is no cluster. */
-public CompletableFuture<ClusterManager> node() { return node.get(); }
+    /** Returns the node: incomplete while it is starting, failed while there is no cluster. */
+    public CompletableFuture<ClusterManager> node() {
+        return node.get();
+    }
 
-/**
+    /**
      * Executes a request from within this process. The future fails with the original exception.
      *
      * @param lines receives the lines before the answer; must not block
      */
-public CompletableFuture<JsonObject> execute(JsonObject body, Consumer<JsonObject> lines) {
-LocalRequest request = new LocalRequest(body, lines, new CompletableFuture<>());
-try { accept(request); } catch (RuntimeException refused) { request.fail(refused); }
-return request.result();
-}
+    public CompletableFuture<JsonObject> execute(JsonObject body, Consumer<JsonObject> lines) {
+        LocalRequest request = new LocalRequest(body, lines, new CompletableFuture<>());
+        try {
+            accept(request);
+        } catch (RuntimeException refused) {
+            request.fail(refused);
+        }
+        return request.result();
+    }
 
-/** Adds a command, which may block. Call this before the first request. */
-public void add(String name, UnaryOperator<JsonObject> command) {
-commands.put(name, r -> r.answer(CompletableFuture.supplyAsync(() -> command.apply(r.body())), answer -> answer));
-}
+    /** Adds a command, which may block. Call this before the first request. */
+    public void add(String name, UnaryOperator<JsonObject> command) {
+        commands.put(
+                name, r -> r.answer(CompletableFuture.supplyAsync(() -> command.apply(r.body())), answer -> answer));
+    }
 
-void accept(AdminRequest request) {
+    void accept(AdminRequest request) {
         String name = request.body().text("command").orElse("");
         Consumer<AdminRequest> command = commands.get(name);
         if (command == null)

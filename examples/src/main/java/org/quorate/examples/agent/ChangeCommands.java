@@ -1,6 +1,5 @@
 package org.quorate.examples.agent;
 
-import java.util.OptionalLong;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -153,7 +153,8 @@ final class ChangeCommands {
                 .put("before", report.before())
                 .put("after", report.after())
                 .put("warnings", report.warnings())
-                .put("problems", problems).put("objections", Failures.json(report.problems()))
+                .put("problems", problems)
+                .put("objections", Failures.json(report.problems()))
                 .put("text", text.toString());
     }
 
@@ -182,7 +183,8 @@ final class ChangeCommands {
                 .put("equal", comparison.isEqual())
                 .put("running", comparison.runningVersion())
                 .put("stored", comparison.storedVersion())
-                .put("differences", comparison.differences()).put("file", comparison.storedText())
+                .put("differences", comparison.differences())
+                .put("file", comparison.storedText())
                 .put("text", text.toString());
     }
 
@@ -225,8 +227,8 @@ final class ChangeCommands {
                         .put("message", progress.message())
                         .put("fraction", progress.fraction())));
         OptionalLong version = request.body().number("ifVersion");
-if (version.isPresent()) options = options.ifVersion(version.getAsLong());
-if (request.body().isTrue("dryRun")) options = options.dryRun();
+        if (version.isPresent()) options = options.ifVersion(version.getAsLong());
+        if (request.body().isTrue("dryRun")) options = options.dryRun();
         return request.body().isTrue("force") ? options.force() : options;
     }
 }

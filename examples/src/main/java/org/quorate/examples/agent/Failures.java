@@ -1,11 +1,11 @@
 package org.quorate.examples.agent;
 
-import org.quorate.examples.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterException.Problem;
+import org.quorate.examples.json.JsonObject;
 
 /** Turns exceptions into the message and the reason that a user or client receives. */
 public final class Failures {
@@ -31,11 +31,17 @@ public final class Failures {
     }
 
     /** Returns problems for programs. */
-public static List<JsonObject> json(List<Problem> problems) {
-return problems.stream().map(each -> new JsonObject().put("code", each.code()).put("message", each.message()).putText("node", each.node()).put("forceable", each.isForceable())).toList();
-}
+    public static List<JsonObject> json(List<Problem> problems) {
+        return problems.stream()
+                .map(each -> new JsonObject()
+                        .put("code", each.code())
+                        .put("message", each.message())
+                        .putText("node", each.node())
+                        .put("forceable", each.isForceable()))
+                .toList();
+    }
 
-/** Returns each problem on its own line. */
+    /** Returns each problem on its own line. */
     private static String problems(ClusterException refused) {
         StringBuilder text = new StringBuilder("cannot join the cluster; nothing has changed:");
         for (Problem each : refused.problems())

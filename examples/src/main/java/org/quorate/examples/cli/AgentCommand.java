@@ -1,6 +1,5 @@
 package org.quorate.examples.cli;
 
-import picocli.CommandLine.Mixin;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,6 +19,7 @@ import org.quorate.examples.agent.EventLog;
 import org.quorate.examples.agent.SupportBundle;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate agent}. */
@@ -67,9 +67,10 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
                     "how long this node's locks last without renewal, such as 60s (default: 3.5 token timeouts + 1s)")
     private @Nullable Duration leaseTime;
 
-    @Mixin private ConsoleSwitch console = new ConsoleSwitch();
+    @Mixin
+    private ConsoleSwitch console = new ConsoleSwitch();
 
-@Override
+    @Override
     public Integer call() {
         Path dataDir = dataDir();
         if (nodeId != null && conf == null) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
@@ -80,7 +81,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
             Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
             groups.forEach(agent::printGroup);
-console.attach(agent, dataDir);
+            console.attach(agent, dataDir);
             Thread onSignal = new Thread(() -> stopAndHalt(agent, ended), "agent-stop");
             Runtime.getRuntime().addShutdownHook(onSignal);
             outcome = agent.run(new JsonObject()
@@ -90,7 +91,7 @@ console.attach(agent, dataDir);
             remove(onSignal);
         } finally {
             ended.complete(outcome);
-console.turnOff();
+            console.turnOff();
         }
         if (outcome.exitCode() != 0) progress(outcome.why());
         return outcome.exitCode();

@@ -1,15 +1,13 @@
 package org.quorate.examples.cli;
 
-import org.quorate.examples.status.ConfigJson;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
 import org.quorate.JoinInfo;
 import org.quorate.NodeSetup;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.ConfigJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,7 +40,6 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         NodeSetup node = ClusterManager.builder().dataDir(dataDir).prepare();
         return node.joinInfo().orElseThrow(() -> new CliFailure(String.join("; ", node.warnings())));
     }
-
 
     /** {@code quorate join-info inspect TEXT}. */
     @Command(name = "inspect", description = "Shows the contents of join information. Contacts no node.")

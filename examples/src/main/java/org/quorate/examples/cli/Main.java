@@ -40,7 +40,7 @@ public final class Main extends GlobalOptions implements Runnable {
             CreateCommand.class,
             AddCommand.class,
             AgentCommand.class,
-ConsoleCommand.class,
+            ConsoleCommand.class,
             StatusCommand.class,
             MembersCommand.class,
             NodesCommand.class,

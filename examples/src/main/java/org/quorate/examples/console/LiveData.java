@@ -1,167 +1,205 @@
 package org.quorate.examples.console;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import org.quorate.ClusterManager;
-import org.quorate.ClusterStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.quorate.examples.status.ConfigJson;
-import java.time.Duration;
-import org.quorate.examples.agent.Failures;
-import java.time.Instant;
-import org.quorate.examples.json.JsonObject;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.quorate.Registration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import org.quorate.examples.status.StatusJson;
-import java.util.function.Supplier;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStatus;
+import org.quorate.Registration;
+import org.quorate.examples.agent.Failures;
+import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.ConfigJson;
+import org.quorate.examples.status.StatusJson;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Observes the node for all pages on one thread: after each of its events, once a second while a page is open, and
  * otherwise every five seconds for the history. Thread-safe.
  */
 final class LiveData implements AutoCloseable {
-private static final Logger LOG = LoggerFactory.getLogger(LiveData.class);
-private static final long STATUS_SECONDS = 10;
+    private static final Logger LOG = LoggerFactory.getLogger(LiveData.class);
+    private static final long STATUS_SECONDS = 10;
 
-private final Supplier<CompletableFuture<ClusterManager>> node;
-private final EventStreams streams = new EventStreams();
-private final ActivityLog activity = new ActivityLog(streams);
-private final History hour = new History(5);
-private final History day = new History(120);
-private final AtomicBoolean isRefreshing = new AtomicBoolean();
-private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "console-live"), new ThreadPoolExecutor.DiscardPolicy());
+    private final Supplier<CompletableFuture<ClusterManager>> node;
+    private final EventStreams streams = new EventStreams();
+    private final ActivityLog activity = new ActivityLog(streams);
+    private final History hour = new History(5);
+    private final History day = new History(120);
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
+    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+            1, task -> new Thread(task, "console-live"), new ThreadPoolExecutor.DiscardPolicy());
 
-// confined to the thread
-private @Nullable ClusterManager observed;
-private Registration listener = () -> {};
-private CompletableFuture<Void> closed = new CompletableFuture<>();
-private List<?> published = List.of();
-private @Nullable Figures counted;
+    // confined to the thread
+    private @Nullable ClusterManager observed;
+    private Registration listener = () -> {};
+    private CompletableFuture<Void> closed = new CompletableFuture<>();
+    private List<?> published = List.of();
+    private @Nullable Figures counted;
 
-LiveData(Supplier<CompletableFuture<ClusterManager>> node) { this.node = node; }
+    LiveData(Supplier<CompletableFuture<ClusterManager>> node) {
+        this.node = node;
+    }
 
-void start() {
-activity.add("agent", Severity.INFO, "", "The console was switched on", "activity and history begin here");
-thread.scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
-}
+    void start() {
+        activity.add("agent", Severity.INFO, "", "The console was switched on", "activity and history begin here");
+        thread.scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
+    }
 
-ActivityLog activity() { return activity; }
+    ActivityLog activity() {
+        return activity;
+    }
 
-void publish(String event, JsonObject data) { streams.publish(event, data); }
+    void publish(String event, JsonObject data) {
+        streams.publish(event, data);
+    }
 
-EventStreams.Subscription subscribe(BooleanSupplier isAllowed) {
-EventStreams.Subscription stream = streams.subscribe(isAllowed);
-refresh();
-return stream;
-}
+    EventStreams.Subscription subscribe(BooleanSupplier isAllowed) {
+        EventStreams.Subscription stream = streams.subscribe(isAllowed);
+        refresh();
+        return stream;
+    }
 
-JsonObject history(String range) {
-return switch (range) {
-case "5m" -> hour.json(History.STEPS / 12);
-case "", "1h" -> hour.json(History.STEPS);
-case "24h" -> day.json(History.STEPS);
-default -> throw HttpProblem.invalid("the range must be 5m, 1h or 24h");
-};
-}
+    JsonObject history(String range) {
+        return switch (range) {
+            case "5m" -> hour.json(History.STEPS / 12);
+            case "", "1h" -> hour.json(History.STEPS);
+            case "24h" -> day.json(History.STEPS);
+            default -> throw HttpProblem.invalid("the range must be 5m, 1h or 24h");
+        };
+    }
 
-boolean isQuorate() { return node.get().handle((running, failure) -> failure == null && running.isQuorate()).getNow(false); }
+    boolean isQuorate() {
+        return node.get()
+                .handle((running, failure) -> failure == null && running.isQuorate())
+                .getNow(false);
+    }
 
-/** Asks the node for its status and waits for it. */
-ClusterStatus status() {
-CompletableFuture<ClusterStatus> status = node.get().thenCompose(ClusterManager::status);
-return status.orTimeout(STATUS_SECONDS, TimeUnit.SECONDS).join();
-}
+    /** Asks the node for its status and waits for it. */
+    ClusterStatus status() {
+        CompletableFuture<ClusterStatus> status = node.get().thenCompose(ClusterManager::status);
+        return status.orTimeout(STATUS_SECONDS, TimeUnit.SECONDS).join();
+    }
 
-/** Looks at the node as soon as possible. */
-void refresh() { if (!isRefreshing.getAndSet(true)) thread.execute(this::look); }
+    /** Looks at the node as soon as possible. */
+    void refresh() {
+        if (!isRefreshing.getAndSet(true)) thread.execute(this::look);
+    }
 
-private void tick() {
-streams.tick();
-if (streams.hasReaders() || hour.isDue(Instant.now())) look();
-}
+    private void tick() {
+        streams.tick();
+        if (streams.hasReaders() || hour.isDue(Instant.now())) look();
+    }
 
-private void look() {
-isRefreshing.set(false);
-CompletableFuture<ClusterManager> present = node.get();
-try {
-if (!present.isDone()) withoutNode("STARTING", "starting", "the node is starting");
-else if (present.isCompletedExceptionally()) ended(present);
-else { observe(present.join()); if (closed.isDone()) ended(closed); else sample(present.join()); }
-} catch (RuntimeException failure) {
-LOG.debug("no status of the node; pages turn grey without samples", failure);
-}
-}
+    private void look() {
+        isRefreshing.set(false);
+        CompletableFuture<ClusterManager> present = node.get();
+        try {
+            if (!present.isDone()) withoutNode("STARTING", "starting", "the node is starting");
+            else if (present.isCompletedExceptionally()) ended(present);
+            else {
+                observe(present.join());
+                if (closed.isDone()) ended(closed);
+                else sample(present.join());
+            }
+        } catch (RuntimeException failure) {
+            LOG.debug("no status of the node; pages turn grey without samples", failure);
+        }
+    }
 
-private void ended(CompletableFuture<?> end) {
-try {
-end.join();
-withoutNode("LEFT", "stopped", "the node was closed or has left its cluster");
-} catch (CompletionException failure) {
-String why = Failures.message(failure);
-switch (Failures.reason(failure)) {
-case "NOT_IN_CLUSTER" -> withoutNode("STANDALONE", "standalone", why);
-case "REMOVED" -> withoutNode("STANDALONE", "removed", why);
-default -> withoutNode("FAILED", "stopped", why);
-}
-}
-}
+    private void ended(CompletableFuture<?> end) {
+        try {
+            end.join();
+            withoutNode("LEFT", "stopped", "the node was closed or has left its cluster");
+        } catch (CompletionException failure) {
+            String why = Failures.message(failure);
+            switch (Failures.reason(failure)) {
+                case "NOT_IN_CLUSTER" -> withoutNode("STANDALONE", "standalone", why);
+                case "REMOVED" -> withoutNode("STANDALONE", "removed", why);
+                default -> withoutNode("FAILED", "stopped", why);
+            }
+        }
+    }
 
-private void withoutNode(String state, String band, String why) {
-if (isNews(List.of(band, why))) publish("status", StatusJson.notRunning(state, why).without("text").put("overview", new JsonObject().put("band", band)).put("host", ThisHost.name()));
-publish("sample", new JsonObject().put("time", Instant.now()).put("links", List.of()));
-}
+    private void withoutNode(String state, String band, String why) {
+        if (isNews(List.of(band, why)))
+            publish(
+                    "status",
+                    StatusJson.notRunning(state, why)
+                            .without("text")
+                            .put("overview", new JsonObject().put("band", band))
+                            .put("host", ThisHost.name()));
+        publish("sample", new JsonObject().put("time", Instant.now()).put("links", List.of()));
+    }
 
-private void sample(ClusterManager running) {
-ClusterStatus status = status();
-if (isNews(essence(status))) publish("status", StatusJson.status(status).put("config", ConfigJson.settings(status.config())).put("overview", new Overview(status).json()));
-Figures figures = new Figures(status, messageRate(status));
-Map<String, Integer> series = figures.series();
-hour.add(status.time(), series);
-day.add(status.time(), series);
-if (streams.hasReaders()) publish("sample", figures.json().put("storeVersion", running.store().snapshot().version()));
-}
+    private void sample(ClusterManager running) {
+        ClusterStatus status = status();
+        if (isNews(essence(status)))
+            publish(
+                    "status",
+                    StatusJson.status(status)
+                            .put("config", ConfigJson.settings(status.config()))
+                            .put("overview", new Overview(status).json()));
+        Figures figures = new Figures(status, messageRate(status));
+        Map<String, Integer> series = figures.series();
+        hour.add(status.time(), series);
+        day.add(status.time(), series);
+        if (streams.hasReaders())
+            publish(
+                    "sample",
+                    figures.json()
+                            .put("storeVersion", running.store().snapshot().version()));
+    }
 
-private void observe(ClusterManager running) {
-if (running.equals(observed)) return;
-closed = running.whenClosed();
-listener.close();
-listener = running.addListener(new NodeActivity(activity, this::refresh));
-observed = running;
-counted = null;
-hour.add(Instant.now(), Map.of()); // forgets the series of a former cluster
-day.add(Instant.now(), Map.of());
-}
+    private void observe(ClusterManager running) {
+        if (running.equals(observed)) return;
+        closed = running.whenClosed();
+        listener.close();
+        listener = running.addListener(new NodeActivity(activity, this::refresh));
+        observed = running;
+        counted = null;
+        hour.add(Instant.now(), Map.of()); // forgets the series of a former cluster
+        day.add(Instant.now(), Map.of());
+    }
 
-/** Counts over at least a second, however often the node is looked at. */
-private int messageRate(ClusterStatus status) {
-if (counted == null) counted = new Figures(status, 0);
-else if (Duration.between(counted.status().time(), status.time()).toSeconds() != 0) counted = new Figures(status, Figures.rate(counted.status(), status));
-return counted.messagesPerSecond();
-}
+    /** Counts over at least a second, however often the node is looked at. */
+    private int messageRate(ClusterStatus status) {
+        if (counted == null) counted = new Figures(status, 0);
+        else if (Duration.between(counted.status().time(), status.time()).toSeconds() != 0)
+            counted = new Figures(status, Figures.rate(counted.status(), status));
+        return counted.messagesPerSecond();
+    }
 
-/** Returns what pages show of a status, without the figures. */
-private static List<?> essence(ClusterStatus status) {
-List<?> links = status.links().stream().map(link -> List.of(link.isUp(), link.isActive(), link.diagnosis().kind())).toList();
-return List.of(status.view().id(), status.quorum().state(), status.config(), Overview.band(status), links);
-}
+    /** Returns what pages show of a status, without the figures. */
+    private static List<?> essence(ClusterStatus status) {
+        List<?> links = status.links().stream()
+                .map(link ->
+                        List.of(link.isUp(), link.isActive(), link.diagnosis().kind()))
+                .toList();
+        return List.of(status.view().id(), status.quorum().state(), status.config(), Overview.band(status), links);
+    }
 
-private boolean isNews(List<?> essence) {
-boolean differs = !essence.equals(published);
-published = essence;
-return differs;
-}
+    private boolean isNews(List<?> essence) {
+        boolean differs = !essence.equals(published);
+        published = essence;
+        return differs;
+    }
 
-@Override public void close() {
-streams.close();
-thread.execute(() -> listener.close());
-thread.shutdown();
-}
+    @Override
+    public void close() {
+        streams.close();
+        thread.execute(() -> listener.close());
+        thread.shutdown();
+    }
 }

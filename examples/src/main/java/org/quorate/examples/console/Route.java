@@ -1,10 +1,12 @@
 package org.quorate.examples.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.util.Optional;
 import java.util.function.Function;
 import org.quorate.examples.json.JsonObject;
-import java.util.Optional;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.URLDecoder;
+
 /**
  * An operation of the HTTP API.
  *
@@ -12,20 +14,23 @@ import java.net.URLDecoder;
  * @param role the role that it requires
  */
 record Route(String pattern, Role role, Function<Call, Response> handler) {
-/** A request of a user, with the fields of its body and of its path. */
-record Call(Request request, Role role, JsonObject fields) {}
+    /** A request of a user, with the fields of its body and of its path. */
+    record Call(Request request, Role role, JsonObject fields) {}
 
-/** Returns the fields of the path if this route is responsible for {@code methodAndPath}. */
-Optional<JsonObject> match(String methodAndPath) {
-String[] wanted = pattern.split("/", -1);
-String[] given = methodAndPath.split("/", -1);
-if (wanted.length != given.length) return Optional.empty();
-JsonObject fields = new JsonObject();
-for (int i = 0; i < wanted.length; i++) {
-if (wanted[i].equals("{link}") && given[i].matches("\\d")) fields.put("link", Long.parseLong(given[i]));
-else if (wanted[i].startsWith("{")) fields.put(wanted[i].substring(1, wanted[i].length() - 1), URLDecoder.decode(given[i].replace("+", "%2B"), UTF_8));
-else if (!wanted[i].equals(given[i])) return Optional.empty();
-}
-return Optional.of(fields);
-}
+    /** Returns the fields of the path if this route is responsible for {@code methodAndPath}. */
+    Optional<JsonObject> match(String methodAndPath) {
+        String[] wanted = pattern.split("/", -1);
+        String[] given = methodAndPath.split("/", -1);
+        if (wanted.length != given.length) return Optional.empty();
+        JsonObject fields = new JsonObject();
+        for (int i = 0; i < wanted.length; i++) {
+            if (wanted[i].equals("{link}") && given[i].matches("\\d")) fields.put("link", Long.parseLong(given[i]));
+            else if (wanted[i].startsWith("{"))
+                fields.put(
+                        wanted[i].substring(1, wanted[i].length() - 1),
+                        URLDecoder.decode(given[i].replace("+", "%2B"), UTF_8));
+            else if (!wanted[i].equals(given[i])) return Optional.empty();
+        }
+        return Optional.of(fields);
+    }
 }

@@ -1,9 +1,15 @@
 package org.quorate.examples.console;
 
 import java.util.Locale;
+
 /** How much attention an event or a note needs. */
 enum Severity {
-INFO, GOOD, WARN, FAULT;
+    INFO,
+    GOOD,
+    WARN,
+    FAULT;
 
-String word() { return name().toLowerCase(Locale.ROOT); }
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 }

@@ -90,13 +90,13 @@ class WaitingAgentTest {
     }
 
     @Test
-void keepsItsNodeAfterADryRunOfLeaving() {
-agent.start().ask(create("orchard"));
-agent.ask(command("leave").put("dryRun", true));
-assertThat(agent.ask("status").text("state")).hasValue("MEMBER");
-}
+    void keepsItsNodeAfterADryRunOfLeaving() {
+        agent.start().ask(create("orchard"));
+        agent.ask(command("leave").put("dryRun", true));
+        assertThat(agent.ask("status").text("state")).hasValue("MEMBER");
+    }
 
-@Test
+    @Test
     void waitsOnAfterARefusal() {
         agent.start();
         assertThatThrownBy(() -> agent.ask(create("a_b"))).hasMessageContaining("letters, digits and hyphens");

@@ -1,191 +1,253 @@
 package org.quorate.examples.console;
 
-import org.junit.jupiter.api.AfterAll;
-import org.quorate.examples.agent.AgentCommands;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import java.security.cert.CertificateFactory;
-import org.quorate.ClusterManager;
-import java.nio.file.Files;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.io.InputStream;
-import java.time.Instant;
-import java.security.KeyStore;
-import java.util.List;
-import java.util.Locale;
-import org.quorate.examples.LoopbackAddress;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
-import java.util.Set;
-import java.net.Socket;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import java.util.TreeMap;
-import java.net.URI;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.api.AutoClose;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterManager;
+import org.quorate.examples.LoopbackAddress;
+import org.quorate.examples.agent.AgentCommands;
+
 /** The HTTP API of an embedded console, and its defences. */
 @Timeout(180)
 class ConsoleApiTest {
-@TempDir private static Path dataDir;
+    @TempDir
+    private static Path dataDir;
 
-private static ClusterManager node;
+    private static ClusterManager node;
 
-@AutoClose private Console console;
+    @AutoClose
+    private Console console;
 
-private RawClient admin;
+    private RawClient admin;
 
-@BeforeAll static void startNode() {
-node = ClusterManager.builder().dataDir(dataDir).nodeName("apple").link(0, LoopbackAddress.random()).createIfAbsent("orchard").start();
-node.store().withTimeout(AgentProcess.TIMEOUT).latest().join();
-}
+    @BeforeAll
+    static void startNode() {
+        node = ClusterManager.builder()
+                .dataDir(dataDir)
+                .nodeName("apple")
+                .link(0, LoopbackAddress.random())
+                .createIfAbsent("orchard")
+                .start();
+        node.store().withTimeout(AgentProcess.TIMEOUT).latest().join();
+    }
 
-@AfterAll static void stopNode() { node.close(); }
+    @AfterAll
+    static void stopNode() {
+        node.close();
+    }
 
-@BeforeEach void logIn() throws IOException {
-console = Console.on(node).port(0).start();
-admin = RawClient.loggedIn(console.loginLink(Role.ADMIN));
-}
+    @BeforeEach
+    void logIn() throws IOException {
+        console = Console.on(node).port(0).start();
+        admin = RawClient.loggedIn(console.loginLink(Role.ADMIN));
+    }
 
-/** Returns the role that openapi.yaml names for each operation; empty if it needs no login. */
-private static Map<String, String> described() throws IOException {
-Map<String, String> roles = new TreeMap<>();
-String path = "";
-Matcher found = Pattern.compile("(?m)^  (/.*):$|^    (\\w+):\n +summary.*\n.*\\[(\\w*)]").matcher(Assets.read("openapi.yaml"));
-while (found.find()) {
-if (found.group(1) != null) path = found.group(1);
-else roles.put(found.group(2).toUpperCase(Locale.ROOT) + " " + path, found.group(3));
-}
-return roles;
-}
+    /** Returns the role that openapi.yaml names for each operation; empty if it needs no login. */
+    private static Map<String, String> described() throws IOException {
+        Map<String, String> roles = new TreeMap<>();
+        String path = "";
+        Matcher found = Pattern.compile("(?m)^  (/.*):$|^    (\\w+):\n +summary.*\n.*\\[(\\w*)]")
+                .matcher(Assets.read("openapi.yaml"));
+        while (found.find()) {
+            if (found.group(1) != null) path = found.group(1);
+            else roles.put(found.group(2).toUpperCase(Locale.ROOT) + " " + path, found.group(3));
+        }
+        return roles;
+    }
 
-@Test void theDescriptionListsExactlyTheRoutes() throws IOException {
-AgentCommands commands = AgentCommands.of(node);
-try (LiveData live = new LiveData(commands::node)) {
-List<Route> routes = new Routes(new Operations(commands, live, change -> {}), live).all();
-ConsoleApi api = new ConsoleApi(routes, new Sessions(Instant::now, Optional.empty()), live, Set.of());
-assertThat(api.patterns()).containsExactlyInAnyOrderElementsOf(described().keySet());
-}
-}
+    @Test
+    void theDescriptionListsExactlyTheRoutes() throws IOException {
+        AgentCommands commands = AgentCommands.of(node);
+        try (LiveData live = new LiveData(commands::node)) {
+            List<Route> routes = new Routes(new Operations(commands, live, change -> {}), live).all();
+            ConsoleApi api = new ConsoleApi(routes, new Sessions(Instant::now, Optional.empty()), live, Set.of());
+            assertThat(api.patterns())
+                    .containsExactlyInAnyOrderElementsOf(described().keySet());
+        }
+    }
 
-@Test void everyRouteChecksSessionAndRole() throws IOException {
-RawClient viewer = RawClient.loggedIn(console.loginLink(Role.VIEWER));
-for (var route : described().entrySet()) {
-if (route.getValue().isEmpty()) continue;
-String request = route.getKey().replaceAll("\\{\\w+}", "1");
-assertThat(admin.with("Cookie", "").send(request).status()).as(request).isEqualTo(401);
-try (Socket socket = viewer.begin(request, "")) {
-boolean mayView = route.getValue().equals("viewer") && request.startsWith("GET");
-assertThat(RawClient.status(socket)).as(request).isIn(mayView ? List.of(200, 404) : List.of(403));
-}
-}
-assertThat(viewer.send("GET /store", "{'command':'join-token','seconds':9}").body()).contains("writable");
-assertThat(RawClient.of(admin.link()).send("GET /health/ready").status()).isEqualTo(200);
-}
+    @Test
+    void everyRouteChecksSessionAndRole() throws IOException {
+        RawClient viewer = RawClient.loggedIn(console.loginLink(Role.VIEWER));
+        for (var route : described().entrySet()) {
+            if (route.getValue().isEmpty()) continue;
+            String request = route.getKey().replaceAll("\\{\\w+}", "1");
+            assertThat(admin.with("Cookie", "").send(request).status())
+                    .as(request)
+                    .isEqualTo(401);
+            try (Socket socket = viewer.begin(request, "")) {
+                boolean mayView = route.getValue().equals("viewer") && request.startsWith("GET");
+                assertThat(RawClient.status(socket)).as(request).isIn(mayView ? List.of(200, 404) : List.of(403));
+            }
+        }
+        assertThat(viewer.send("GET /store", "{'command':'join-token','seconds':9}")
+                        .body())
+                .contains("writable");
+        assertThat(RawClient.of(admin.link()).send("GET /health/ready").status())
+                .isEqualTo(200);
+    }
 
-@Test void refusesOtherHostsAndOrigins() throws IOException {
-for (String host : List.of("evil.example", "127.0.0.1.evil.example", "192.0.2.1:5480", ""))
-assertThat(admin.with("Host", host).send("GET /health/ready").status()).as(host).isEqualTo(421);
-for (String tunnel : List.of("localhost:9", "[::1]:9"))
-assertThat(admin.with("Host", tunnel).send("GET /health/ready").status()).isEqualTo(200);
-for (RawClient foreign : List.of(admin.with("Origin", "http://127.0.0.1:9"), admin.with("Origin", ""), admin.with("X-Quorate", "")))
-assertThat(foreign.send("POST /config/reloads").status()).isEqualTo(403);
-}
+    @Test
+    void refusesOtherHostsAndOrigins() throws IOException {
+        for (String host : List.of("evil.example", "127.0.0.1.evil.example", "192.0.2.1:5480", ""))
+            assertThat(admin.with("Host", host).send("GET /health/ready").status())
+                    .as(host)
+                    .isEqualTo(421);
+        for (String tunnel : List.of("localhost:9", "[::1]:9"))
+            assertThat(admin.with("Host", tunnel).send("GET /health/ready").status())
+                    .isEqualTo(200);
+        for (RawClient foreign : List.of(
+                admin.with("Origin", "http://127.0.0.1:9"), admin.with("Origin", ""), admin.with("X-Quorate", "")))
+            assertThat(foreign.send("POST /config/reloads").status()).isEqualTo(403);
+    }
 
-@Test void aLinkLogsInOnceAndLoggingOutEndsSessionAndStream() throws IOException {
-RawClient client = RawClient.of(console.loginLink(Role.ADMIN));
-assertThat(client.logIn().head()).contains("quorate-" + client.link().getPort() + "=", "HttpOnly; SameSite=Strict", "default-src 'none'");
-assertThat(client.logIn().status()).isEqualTo(401);
-try (Socket stream = admin.begin("GET /events", "")) {
-assertThat(RawClient.status(stream)).isEqualTo(200);
-admin.send("DELETE /sessions/current");
-assertThat(new String(stream.getInputStream().readAllBytes(), UTF_8)).endsWith("0\r\n\r\n");
-}
-assertThat(admin.send("GET /cluster").status()).isEqualTo(401);
-}
+    @Test
+    void aLinkLogsInOnceAndLoggingOutEndsSessionAndStream() throws IOException {
+        RawClient client = RawClient.of(console.loginLink(Role.ADMIN));
+        assertThat(client.logIn().head())
+                .contains(
+                        "quorate-" + client.link().getPort() + "=", "HttpOnly; SameSite=Strict", "default-src 'none'");
+        assertThat(client.logIn().status()).isEqualTo(401);
+        try (Socket stream = admin.begin("GET /events", "")) {
+            assertThat(RawClient.status(stream)).isEqualTo(200);
+            admin.send("DELETE /sessions/current");
+            assertThat(new String(stream.getInputStream().readAllBytes(), UTF_8))
+                    .endsWith("0\r\n\r\n");
+        }
+        assertThat(admin.send("GET /cluster").status()).isEqualTo(401);
+    }
 
-@Test void theNetworkNeedsAPasswordAndTls() throws Exception {
-InetAddress any = new InetSocketAddress(0).getAddress();
-Path certificate = dataDir.resolve("node.pem");
-Console.Builder withTls = Console.on(node).port(0).tls(certificate, dataDir.resolve("node.key"));
-try (Console secure = withTls.start(); InputStream pem = Files.newInputStream(certificate)) {
-KeyStore trusted = KeyStore.getInstance("PKCS12");
-trusted.load(null, null);
-trusted.setCertificateEntry("node", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-trust.init(trusted);
-SSLContext tls = SSLContext.getInstance("TLS");
-tls.init(null, trust.getTrustManagers(), null);
-URI link = secure.loginLink(Role.ADMIN);
-assertThat(new RawClient(link, tls.getSocketFactory(), RawClient.of(link).headers()).logIn().head()).contains("; Secure");
-assertThat(secure.fingerprint()).hasValue(node.admin().joinInfo().join().fingerprint());
-}
-for (Console.Builder half : List.of(withTls, Console.on(node).password("long enough".toCharArray())))
-assertThatThrownBy(half.address(any)::start).hasMessageContaining("needs a password and TLS");
-}
+    @Test
+    void theNetworkNeedsAPasswordAndTls() throws Exception {
+        InetAddress any = new InetSocketAddress(0).getAddress();
+        Path certificate = dataDir.resolve("node.pem");
+        Console.Builder withTls = Console.on(node).port(0).tls(certificate, dataDir.resolve("node.key"));
+        try (Console secure = withTls.start();
+                InputStream pem = Files.newInputStream(certificate)) {
+            KeyStore trusted = KeyStore.getInstance("PKCS12");
+            trusted.load(null, null);
+            trusted.setCertificateEntry(
+                    "node", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+            trust.init(trusted);
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, trust.getTrustManagers(), null);
+            URI link = secure.loginLink(Role.ADMIN);
+            assertThat(new RawClient(
+                                    link,
+                                    tls.getSocketFactory(),
+                                    RawClient.of(link).headers())
+                            .logIn()
+                            .head())
+                    .contains("; Secure");
+            assertThat(secure.fingerprint())
+                    .hasValue(node.admin().joinInfo().join().fingerprint());
+        }
+        for (Console.Builder half : List.of(withTls, Console.on(node).password("long enough".toCharArray())))
+            assertThatThrownBy(half.address(any)::start).hasMessageContaining("needs a password and TLS");
+    }
 
-@Test void limitsBodiesAndStreamsAndAnswersBesideSlowClients() throws IOException {
-assertThat(admin.send("POST /sessions", "x".repeat(HttpAdapter.MAX_BODY_BYTES + 1)).status()).isEqualTo(413);
-assertThat(admin.send("POST /sessions", "{").status()).isEqualTo(422);
-List<Socket> open = new ArrayList<>();
-try {
-for (int i = 0; i < EventStreams.MAX_STREAMS; i++) {
-open.add(admin.begin("GET /events", ""));
-assertThat(RawClient.status(open.get(i))).isEqualTo(200);
-}
-for (int i = 0; i < 8; i++) open.add(admin.write("GET / HT"));
-assertThat(admin.send("GET /events").status()).isEqualTo(503);
-assertThat(admin.send("GET /cluster").status()).isEqualTo(200);
-} finally { for (Socket each : open) each.close(); }
-}
+    @Test
+    void limitsBodiesAndStreamsAndAnswersBesideSlowClients() throws IOException {
+        assertThat(admin.send("POST /sessions", "x".repeat(HttpAdapter.MAX_BODY_BYTES + 1))
+                        .status())
+                .isEqualTo(413);
+        assertThat(admin.send("POST /sessions", "{").status()).isEqualTo(422);
+        List<Socket> open = new ArrayList<>();
+        try {
+            for (int i = 0; i < EventStreams.MAX_STREAMS; i++) {
+                open.add(admin.begin("GET /events", ""));
+                assertThat(RawClient.status(open.get(i))).isEqualTo(200);
+            }
+            for (int i = 0; i < 8; i++) open.add(admin.write("GET / HT"));
+            assertThat(admin.send("GET /events").status()).isEqualTo(503);
+            assertThat(admin.send("GET /cluster").status()).isEqualTo(200);
+        } finally {
+            for (Socket each : open) each.close();
+        }
+    }
 
-@Test void aChangeNeedsTheVersionOfItsPreviewAndIsLogged() throws IOException {
-RawClient.Answer preview = admin.send("PATCH /nodes/apple?dryRun=true", "{'votes':2}");
-assertThat(preview.body()).contains("+    quorum_votes: 2", "1 of 1 are present now, 2 of 2 afterwards");
-RawClient previewed = admin.with("If-Match", preview.find("\"configVersion\":(\\d+)"));
-assertThat(previewed.send("PATCH /nodes/apple", "{'votes':2}").head()).contains("Location: ../../../api/v1/operations/1");
-awaitAnswer("GET /operations/1", "DONE");
-assertThat(previewed.send("PATCH /nodes/apple", "{'votes':3}").status()).isEqualTo(412);
-admin.with("If-Match", "99").send("PATCH /nodes/apple", "{'votes':3}");
-awaitAnswer("GET /operations/2", "VERSION_DIFFERS");
-assertThat(admin.send("GET /activity").body()).contains("Set the votes of apple to 2", "by admin from 127.0.0.1");
-assertThat(admin.send("POST /config/reloads?dryRun=true").status()).isEqualTo(422);
-assertThat(RawClient.loggedIn(console.loginLink(Role.VIEWER)).send("GET /store/entries/quorate%2Fcorosync.conf").status()).isEqualTo(403);
-}
+    @Test
+    void aChangeNeedsTheVersionOfItsPreviewAndIsLogged() throws IOException {
+        RawClient.Answer preview = admin.send("PATCH /nodes/apple?dryRun=true", "{'votes':2}");
+        assertThat(preview.body()).contains("+    quorum_votes: 2", "1 of 1 are present now, 2 of 2 afterwards");
+        RawClient previewed = admin.with("If-Match", preview.find("\"configVersion\":(\\d+)"));
+        assertThat(previewed.send("PATCH /nodes/apple", "{'votes':2}").head())
+                .contains("Location: ../../../api/v1/operations/1");
+        awaitAnswer("GET /operations/1", "DONE");
+        assertThat(previewed.send("PATCH /nodes/apple", "{'votes':3}").status()).isEqualTo(412);
+        admin.with("If-Match", "99").send("PATCH /nodes/apple", "{'votes':3}");
+        awaitAnswer("GET /operations/2", "VERSION_DIFFERS");
+        assertThat(admin.send("GET /activity").body())
+                .contains("Set the votes of apple to 2", "by admin from 127.0.0.1");
+        assertThat(admin.send("POST /config/reloads?dryRun=true").status()).isEqualTo(422);
+        assertThat(RawClient.loggedIn(console.loginLink(Role.VIEWER))
+                        .send("GET /store/entries/quorate%2Fcorosync.conf")
+                        .status())
+                .isEqualTo(403);
+    }
 
-private void awaitAnswer(String request, String text) {
-await().atMost(AgentProcess.TIMEOUT).untilAsserted(() -> assertThat(admin.send(request).body()).contains(text));
-}
+    private void awaitAnswer(String request, String text) {
+        await().atMost(AgentProcess.TIMEOUT)
+                .untilAsserted(() -> assertThat(admin.send(request).body()).contains(text));
+    }
 
-@Test void theStoreOnlyReplacesTheVersionThatWasRead() throws IOException {
-String entry = " /store/entries/limits%2Fa+b";
-RawClient reader = admin.with("If-Match", admin.send("PUT" + entry, "{'text':'1'}").find("\"version\":(\\d+)"));
-assertThat(admin.send("PUT" + entry, "{'text':'2'}").status()).isEqualTo(412);
-assertThat(reader.send("PUT" + entry, "{'text':'3'}").status()).isEqualTo(200);
-assertThat(reader.send("DELETE" + entry).status()).isEqualTo(412);
-assertThat(node.store().get("limits/a+b").orElseThrow().text()).isEqualTo("3");
-}
+    @Test
+    void theStoreOnlyReplacesTheVersionThatWasRead() throws IOException {
+        String entry = " /store/entries/limits%2Fa+b";
+        RawClient reader =
+                admin.with("If-Match", admin.send("PUT" + entry, "{'text':'1'}").find("\"version\":(\\d+)"));
+        assertThat(admin.send("PUT" + entry, "{'text':'2'}").status()).isEqualTo(412);
+        assertThat(reader.send("PUT" + entry, "{'text':'3'}").status()).isEqualTo(200);
+        assertThat(reader.send("DELETE" + entry).status()).isEqualTo(412);
+        assertThat(node.store().get("limits/a+b").orElseThrow().text()).isEqualTo("3");
+    }
 
-@Test void runsBelowAPathOfAnotherServerWithSessionsOfItsOwn() throws IOException {
-HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-server.start();
-try (Console mounted = Console.on(node).mount(server, "/cluster/")) {
-URI link = mounted.loginLink(Role.VIEWER);
-assertThat(RawClient.loggedIn(link).send("GET /cluster").body()).contains("orchard");
-assertThat(new RawClient(link, admin.sockets(), admin.headers()).send("GET /cluster").status()).isEqualTo(401);
-} finally { server.stop(0); }
-}
+    @Test
+    void runsBelowAPathOfAnotherServerWithSessionsOfItsOwn() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.start();
+        try (Console mounted = Console.on(node).mount(server, "/cluster/")) {
+            URI link = mounted.loginLink(Role.VIEWER);
+            assertThat(RawClient.loggedIn(link).send("GET /cluster").body()).contains("orchard");
+            assertThat(new RawClient(link, admin.sockets(), admin.headers())
+                            .send("GET /cluster")
+                            .status())
+                    .isEqualTo(401);
+        } finally {
+            server.stop(0);
+        }
+    }
 }

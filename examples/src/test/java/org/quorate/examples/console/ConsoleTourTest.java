@@ -1,165 +1,234 @@
 package org.quorate.examples.console;
 
-import org.junit.jupiter.api.AfterEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import org.quorate.examples.LoopbackAddress;
-import java.util.Map;
 import org.quorate.NodeConfig;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.quorate.testing.TestCluster;
 import org.quorate.TotemConfig;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AutoClose;
+import org.quorate.examples.LoopbackAddress;
+import org.quorate.testing.TestCluster;
+
 /**
  * Visits every page and state and uses every action. Checks each picture with axe in light, dark and at the width of
  * a phone, and saves it in the directory {@code console.shots}.
  */
 @Tag("long")
 class ConsoleTourTest {
-private static final Path SHOTS = Path.of(System.getProperty("console.shots", "target/console-shots"));
+    private static final Path SHOTS = Path.of(System.getProperty("console.shots", "target/console-shots"));
 
-@AutoClose private final Browser browser = new Browser();
+    @AutoClose
+    private final Browser browser = new Browser();
 
-private final List<String> findings = new ArrayList<>();
+    private final List<String> findings = new ArrayList<>();
 
-@TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
-@AfterEach void checkFindings() {
-findings.addAll(browser.log());
-assertThat(findings).isEmpty();
-}
+    @AfterEach
+    void checkFindings() {
+        findings.addAll(browser.log());
+        assertThat(findings).isEmpty();
+    }
 
-@Test void lifeOfACluster() throws Exception {
-try (AgentProcess apple = AgentProcess.start(directory, "apple"); AgentProcess pear = AgentProcess.start(directory, "pear"); AgentProcess plum = AgentProcess.start(directory, "plum")) {
-apple.ask("create", apple.node().put("name", "orchard"));
-pear.join(apple);
-String first = browser.open(apple.link());
-browser.press("Add a node").press("Copy information");
-shoot("add-node", "Copied");
-browser.press("Use a password instead").type("password", "open sesame").press("Save").press("Close");
-String third = browser.open(plum.link());
-shoot("start", "Create a cluster");
-browser.paste("text").press("Continue").choose("kind", "password").type("secret", "open sesame").type("link0", plum.address()).type("node", "plum");
-shoot("join", "by way of apple");
-browser.press("Join orchard").sees("3 of 3 votes").in(first);
-configure();
-browser.press("Overview").press("5 minutes");
-shoot("overview", "Link 1");
-browser.press("Details and actions for plum");
-shoot("node", "MTU");
-browser.press("Remove from the cluster").press("Remove with force").type("typed", "plum");
-apply(3);
-browser.in(third);
-shoot("removed", "This node was removed");
-browser.in(first);
-fail(apple, pear);
-}
-}
+    @Test
+    void lifeOfACluster() throws Exception {
+        try (AgentProcess apple = AgentProcess.start(directory, "apple");
+                AgentProcess pear = AgentProcess.start(directory, "pear");
+                AgentProcess plum = AgentProcess.start(directory, "plum")) {
+            apple.ask("create", apple.node().put("name", "orchard"));
+            pear.join(apple);
+            String first = browser.open(apple.link());
+            browser.press("Add a node").press("Copy information");
+            shoot("add-node", "Copied");
+            browser.press("Use a password instead")
+                    .type("password", "open sesame")
+                    .press("Save")
+                    .press("Close");
+            String third = browser.open(plum.link());
+            shoot("start", "Create a cluster");
+            browser.paste("text")
+                    .press("Continue")
+                    .choose("kind", "password")
+                    .type("secret", "open sesame")
+                    .type("link0", plum.address())
+                    .type("node", "plum");
+            shoot("join", "by way of apple");
+            browser.press("Join orchard").sees("3 of 3 votes").in(first);
+            configure();
+            browser.press("Overview").press("5 minutes");
+            shoot("overview", "Link 1");
+            browser.press("Details and actions for plum");
+            shoot("node", "MTU");
+            browser.press("Remove from the cluster").press("Remove with force").type("typed", "plum");
+            apply(3);
+            browser.in(third);
+            shoot("removed", "This node was removed");
+            browser.in(first);
+            fail(apple, pear);
+        }
+    }
 
-private void configure() throws IOException {
-browser.press("Configuration").press("Add a link");
-for (String node : List.of("apple", "pear", "plum")) browser.type(node, LoopbackAddress.random());
-browser.press("Preview");
-apply(3);
-shoot("configuration", "All members have version");
-browser.press("change the priority of link 1").type("priority", "30").press("Preview");
-shoot("change", "knet_link_priority: 30");
-apply(3);
-previews("ring1_addr", () -> browser.press("change the address of pear on link 1").type("address", LoopbackAddress.random()).press("Preview"));
-previews("4 of 4 afterwards", () -> browser.press("change the votes of pear").type("votes", "2").press("Preview"));
-previews("crypto_cipher: aes128", () -> browser.press("change the encryption").choose("cipher", "aes128").press("Preview"));
-previews("token_coefficient: 700", () -> browser.press("change the token coefficient").type("millis", "700").press("Preview"));
-previews("Turn two-node mode on", () -> browser.press("change two-node mode"));
-previews("-    ring0_addr", () -> browser.press("Remove link 0"));
-previews("All members agree", () -> browser.press("Replace the key"));
-browser.press("Reload").press("Reload on all nodes").sees("Done.").press("Close");
-}
+    private void configure() throws IOException {
+        browser.press("Configuration").press("Add a link");
+        for (String node : List.of("apple", "pear", "plum")) browser.type(node, LoopbackAddress.random());
+        browser.press("Preview");
+        apply(3);
+        shoot("configuration", "All members have version");
+        browser.press("change the priority of link 1").type("priority", "30").press("Preview");
+        shoot("change", "knet_link_priority: 30");
+        apply(3);
+        previews(
+                "ring1_addr",
+                () -> browser.press("change the address of pear on link 1")
+                        .type("address", LoopbackAddress.random())
+                        .press("Preview"));
+        previews(
+                "4 of 4 afterwards",
+                () -> browser.press("change the votes of pear")
+                        .type("votes", "2")
+                        .press("Preview"));
+        previews(
+                "crypto_cipher: aes128",
+                () -> browser.press("change the encryption")
+                        .choose("cipher", "aes128")
+                        .press("Preview"));
+        previews(
+                "token_coefficient: 700",
+                () -> browser.press("change the token coefficient")
+                        .type("millis", "700")
+                        .press("Preview"));
+        previews("Turn two-node mode on", () -> browser.press("change two-node mode"));
+        previews("-    ring0_addr", () -> browser.press("Remove link 0"));
+        previews("All members agree", () -> browser.press("Replace the key"));
+        browser.press("Reload").press("Reload on all nodes").sees("Done.").press("Close");
+    }
 
-private void previews(String text, Runnable open) {
-open.run();
-browser.eventually(() -> assertThat(browser.script("return document.querySelector('dialog')?.innerText")).asString().contains(text)).press("Cancel");
-}
+    private void previews(String text, Runnable open) {
+        open.run();
+        browser.eventually(() -> assertThat(browser.script("return document.querySelector('dialog')?.innerText"))
+                        .asString()
+                        .contains(text))
+                .press("Cancel");
+    }
 
-private void apply(int nodes) { browser.press("Change on " + nodes + " nodes").sees("Done.").press("Close"); }
+    private void apply(int nodes) {
+        browser.press("Change on " + nodes + " nodes").sees("Done.").press("Close");
+    }
 
-private void fail(AgentProcess apple, AgentProcess pear) throws Exception {
-pear.kill();
-shoot("no-quorum", "How to get quorum back");
-browser.press("Lower expected votes…").type("typed", "they are off").press("Lower expected votes").sees("1 of 1 vote").press("Activity");
-shoot("activity", "Set the expected votes to 1");
-browser.choose("kind", "quorum").press("Overview");
-apple.signal("STOP");
-shoot("no-answer", "No answer for");
-apple.signal("CONT");
-browser.sees("Quorate", "Live").press("Log out");
-shoot("login", "Login link");
-}
+    private void fail(AgentProcess apple, AgentProcess pear) throws Exception {
+        pear.kill();
+        shoot("no-quorum", "How to get quorum back");
+        browser.press("Lower expected votes…")
+                .type("typed", "they are off")
+                .press("Lower expected votes")
+                .sees("1 of 1 vote")
+                .press("Activity");
+        shoot("activity", "Set the expected votes to 1");
+        browser.choose("kind", "quorum").press("Overview");
+        apple.signal("STOP");
+        shoot("no-answer", "No answer for");
+        apple.signal("CONT");
+        browser.sees("Quorate", "Live").press("Log out");
+        shoot("login", "Login link");
+    }
 
-@Test void storeLocksAndServices() throws Exception {
-try (TestCluster cluster = patientCluster(5); Console console = Console.on(cluster.node(1)).port(0).start()) {
-for (ClusterManager node : cluster.nodes()) node.singleton("billing", lease -> () -> {});
-cluster.node(2).locks().acquire("nightly-report").join();
-cluster.node(3).locks().acquire("nightly-report");
-browser.open(console.loginLink(Role.ADMIN));
-browser.press("Store").press("New value").type("path", "limits/orders").type("text", "500").press("Create").type("value", "600");
-cluster.node(2).store().put("limits/orders", "550").join();
-shoot("store", "Changed by node-2");
-browser.press("Use theirs").press("Delete").press("Delete on all nodes").eventually(() -> assertThat(cluster.node(1).store().get("limits/orders")).isEmpty());
-browser.press("Locks").sees("running");
-for (List<String> action : List.of(List.of("Move billing", "Move"), List.of("Reset billing", "Reset"), List.of("Begin maintenance of node-4", "Begin maintenance"), List.of("Freeze", "Freeze"), List.of("End the freeze", "End the freeze")))
-browser.press(action.get(0)).press(action.get(1)).sees("Done.").press("Close");
-shoot("locks", "in maintenance");
-cluster.kill(5);
-browser.press("Overview").press("5 minutes");
-shoot("missing", "4 of 5 votes");
-for (int i = 0; i < 8; i++) browser.open(console.loginLink(Role.ADMIN).resolve("/#locks"));
-browser.sees("nightly-report", "Live");
-}
-}
+    @Test
+    void storeLocksAndServices() throws Exception {
+        try (TestCluster cluster = patientCluster(5);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            for (ClusterManager node : cluster.nodes()) node.singleton("billing", lease -> () -> {});
+            cluster.node(2).locks().acquire("nightly-report").join();
+            cluster.node(3).locks().acquire("nightly-report");
+            browser.open(console.loginLink(Role.ADMIN));
+            browser.press("Store")
+                    .press("New value")
+                    .type("path", "limits/orders")
+                    .type("text", "500")
+                    .press("Create")
+                    .type("value", "600");
+            cluster.node(2).store().put("limits/orders", "550").join();
+            shoot("store", "Changed by node-2");
+            browser.press("Use theirs")
+                    .press("Delete")
+                    .press("Delete on all nodes")
+                    .eventually(() -> assertThat(cluster.node(1).store().get("limits/orders"))
+                            .isEmpty());
+            browser.press("Locks").sees("running");
+            for (List<String> action : List.of(
+                    List.of("Move billing", "Move"),
+                    List.of("Reset billing", "Reset"),
+                    List.of("Begin maintenance of node-4", "Begin maintenance"),
+                    List.of("Freeze", "Freeze"),
+                    List.of("End the freeze", "End the freeze")))
+                browser.press(action.get(0)).press(action.get(1)).sees("Done.").press("Close");
+            shoot("locks", "in maintenance");
+            cluster.kill(5);
+            browser.press("Overview").press("5 minutes");
+            shoot("missing", "4 of 5 votes");
+            for (int i = 0; i < 8; i++)
+                browser.open(console.loginLink(Role.ADMIN).resolve("/#locks"));
+            browser.sees("nightly-report", "Live");
+        }
+    }
 
-@Test void manyNodesAreFolded() throws Exception {
-try (TestCluster cluster = patientCluster(18); Console console = Console.on(cluster.node(1)).port(0).start()) {
-cluster.kill(18);
-browser.open(console.loginLink(Role.VIEWER));
-shoot("many", "17 nodes without trouble");
-}
-}
+    @Test
+    void manyNodesAreFolded() throws Exception {
+        try (TestCluster cluster = patientCluster(18);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            cluster.kill(18);
+            browser.open(console.loginLink(Role.VIEWER));
+            shoot("many", "17 nodes without trouble");
+        }
+    }
 
-/** Starts nodes with a token timeout that tolerates a browser beside them. */
-private static TestCluster patientCluster(int nodes) {
-ClusterConfig.Builder config = ClusterConfig.builder("orchard").totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(3), Duration.ZERO));
-for (int i = 1; i <= nodes; i++) config.node(NodeConfig.of(i, "node-" + i, "127.0.0." + i, "127.0.1." + i));
-ClusterKey key = ClusterKey.generate();
-return TestCluster.start(nodes, (id, node) -> node.config(config.build(), key));
-}
+    /** Starts nodes with a token timeout that tolerates a browser beside them. */
+    private static TestCluster patientCluster(int nodes) {
+        ClusterConfig.Builder config = ClusterConfig.builder("orchard")
+                .totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(3), Duration.ZERO));
+        for (int i = 1; i <= nodes; i++) config.node(NodeConfig.of(i, "node-" + i, "127.0.0." + i, "127.0.1." + i));
+        ClusterKey key = ClusterKey.generate();
+        return TestCluster.start(nodes, (id, node) -> node.config(config.build(), key));
+    }
 
-private void shoot(String name, String text) throws IOException {
-browser.sees(text);
-shoot(name + "-phone", "light", 360);
-shoot(name + "-dark", "dark", 1440);
-shoot(name + "-light", "light", 1440);
-}
+    private void shoot(String name, String text) throws IOException {
+        browser.sees(text);
+        shoot(name + "-phone", "light", 360);
+        shoot(name + "-dark", "dark", 1440);
+        shoot(name + "-light", "light", 1440);
+    }
 
-private void shoot(String name, String scheme, int width) throws IOException {
-browser.cdp("Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
-resize(width, 900);
-resize(width, browser.script("return document.querySelector('dialog') ? 900 : document.documentElement.scrollHeight"));
-Files.write(Files.createDirectories(SHOTS).resolve(name + ".png"), browser.screenshot());
-browser.barriers().forEach(barrier -> findings.add(name + ": " + barrier));
-if ((Long) browser.script("return document.documentElement.scrollWidth") > width) findings.add(name + " is too wide");
-}
+    private void shoot(String name, String scheme, int width) throws IOException {
+        browser.cdp(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+        resize(width, 900);
+        resize(
+                width,
+                browser.script(
+                        "return document.querySelector('dialog') ? 900 : document.documentElement.scrollHeight"));
+        Files.write(Files.createDirectories(SHOTS).resolve(name + ".png"), browser.screenshot());
+        browser.barriers().forEach(barrier -> findings.add(name + ": " + barrier));
+        if ((Long) browser.script("return document.documentElement.scrollWidth") > width)
+            findings.add(name + " is too wide");
+    }
 
-private void resize(int width, Object height) {
-browser.cdp("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
-}
+    private void resize(int width, Object height) {
+        browser.cdp(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
 }

@@ -1,7 +1,5 @@
 package org.quorate.examples.status;
 
-import org.quorate.ClusterConfig;
-import org.quorate.NodeConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -10,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterStatus;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkDiagnosis.Kind;
@@ -21,6 +20,7 @@ import org.quorate.LinkStatus.MtuSource;
 import org.quorate.LinkStatus.State;
 import org.quorate.LinkStatus.Traffic;
 import org.quorate.Member;
+import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.PeerStatus;
 import org.quorate.QuorumExplanation.MissingNode;
@@ -36,7 +36,9 @@ import org.quorate.spi.QuorumState.NodeVotes;
 
 /** Snapshots made by hand. */
 public final class Samples {
-private static final ClusterConfig CONFIG = ClusterConfig.builder("orchard").node(NodeConfig.of(1, "apple", "10.0.0.1")).build();
+    private static final ClusterConfig CONFIG = ClusterConfig.builder("orchard")
+            .node(NodeConfig.of(1, "apple", "10.0.0.1"))
+            .build();
     static final Instant DATE = Instant.parse("2026-01-02T10:20:30Z");
 
     private static final NodeId ONE = NodeId.of(1);
@@ -82,7 +84,8 @@ private static final ClusterConfig CONFIG = ClusterConfig.builder("orchard").nod
                         new PeerStatus(TWO, true, Duration.ofSeconds(25), "link 0 is up: answered 3 pings", List.of(0)),
                         new PeerStatus(TEN, false, Duration.ofSeconds(30), "no link has been up yet", List.of())),
                 links(),
-                Map.of("drop.signature", 4L, "sent", 1000L), CONFIG);
+                Map.of("drop.signature", 4L, "sent", 1000L),
+                CONFIG);
     }
 
     /** A sound link and one that was never up. */
@@ -204,7 +207,8 @@ private static final ClusterConfig CONFIG = ClusterConfig.builder("orchard").nod
                                 "link 0 is up: sends data and answered a ping",
                                 List.of(0))),
                 List.of(sound, oneWay, lossy, noMtu),
-                Map.of("drop.not-authentic", 4L, "drop.wrong-address", 0L, "drop.duplicate", 123_456L, "sent", 1000L), CONFIG);
+                Map.of("drop.not-authentic", 4L, "drop.wrong-address", 0L, "drop.duplicate", 123_456L, "sent", 1000L),
+                CONFIG);
     }
 
     /** Node 2 alone of three. */
@@ -239,6 +243,7 @@ private static final ClusterConfig CONFIG = ClusterConfig.builder("orchard").nod
                 decision,
                 List.of(),
                 List.of(),
-                Map.of(), CONFIG);
+                Map.of(),
+                CONFIG);
     }
 }
