@@ -2,24 +2,18 @@ package org.quorate.core.lease;
 
 import static java.util.Objects.requireNonNull;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.quorate.LeaderElection;
 import org.quorate.LeaderTask;
-import org.quorate.Lease;
 import org.quorate.LeaseHolder;
 import org.quorate.Registration;
-import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A {@link Campaign} whose terms run the application's {@link LeaderTask}. */
 final class Election implements LeaderElection {
-    /** Keeps a task that returns at once from loading the cluster. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
 
     private final String name;
@@ -59,7 +53,7 @@ final class Election implements LeaderElection {
         return this;
     }
 
-    private String lead(LeaderTask task, Lease lease, StopSignal stop) {
+    private String lead(LeaderTask task, LocalLease lease, StopSignal stop) {
         try {
             stop.interrupting(() -> {
                 task.lead(lease);
@@ -69,9 +63,7 @@ final class Election implements LeaderElection {
             if (!stop.isRaised() || !(thrown instanceof InterruptedException))
                 LOG.warn("the leader of \"{}\" threw an exception and resigns", name, thrown);
         }
-        boolean isUnasked = !stop.isRaised();
         lease.close();
-        if (isUnasked) OwnThread.await(CompletableFuture.anyOf(closing, nodeClosed), PAUSE.toMillis());
         return "";
     }
 

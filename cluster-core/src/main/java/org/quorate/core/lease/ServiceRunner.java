@@ -62,7 +62,8 @@ record ServiceRunner(
         try {
             running = stop.interrupting(() -> start(lease));
         } catch (Throwable thrown) {
-            if (!stop.isRaised()) LOG.warn("service \"{}\" could not start", lease.name(), thrown);
+            if (!stop.isRaised() || lease.closed.isDone())
+                LOG.warn("service \"{}\" could not start", lease.name(), thrown);
             return "its start threw " + thrown;
         }
         try {
