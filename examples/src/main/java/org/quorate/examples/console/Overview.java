@@ -142,8 +142,9 @@ final class Overview {
                 .orElse("it answers on no link: it has stopped, or is cut off");
     }
 
-    private static JsonObject troubled(LinkStatus link, Member peer) {
+    private JsonObject troubled(LinkStatus link, Member peer) {
         String effect = link.isActive() ? "data runs on this link" : "data is not affected: it runs on another link";
+if (status.links().stream().noneMatch(each -> each.peer().equals(peer.id()) && each.isActive())) effect = "no link carries data to this node";
         return note(Severity.WARN, describe(link, peer.name()), effect)
                 .put("nodeId", peer.id().value())
                 .put("link", link.link());

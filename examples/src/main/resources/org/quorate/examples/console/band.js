@@ -10,6 +10,7 @@ const MAX_SEATS = 16;
 
 const HEADLINES = {
   loading: { title: 'Loading' },
+  anonymous: { title: 'Not logged in' },
   starting: { title: 'The node is starting' },
   quorate: { title: 'Quorate', shape: 'check' },
   'no-quorum': { title: 'No quorum', shape: 'stop' },
@@ -22,6 +23,7 @@ const HEADLINES = {
 
 /** Returns the name of the state. Old data is never green. */
 export function bandState() {
+  if (state.session.role === null) return 'anonymous';
   if (state.session.role && isStale()) return 'stale';
   return state.status?.overview.band ?? 'loading';
 }
@@ -71,6 +73,7 @@ function explanation() {
   const { status, heardAt } = state;
   switch (bandState()) {
     case 'loading':
+    case 'anonymous':
     case 'starting':
       return nothing;
     case 'stale':

@@ -8,7 +8,7 @@ import { onUpdate, operation } from './state.js';
 export function openDialog(title, view, { onClose, look = '' } = {}) {
   const dialog = document.createElement('dialog');
   const close = () => dialog.close();
-  const draw = () => render(html`<header><h2>${title}</h2></header>${view(close)}`, dialog);
+  const draw = () => render(html`<section><header><h2>${title}</h2></header>${view(close)}</section>`, dialog);
   const stopDrawing = onUpdate(draw);
   dialog.className = `dialog ${look}`;
   dialog.setAttribute('aria-label', title);

@@ -26,8 +26,13 @@ export function editVotes({ name, votes }) {
 
 export function editPriority({ link, priority }) {
   const hint = '0 to 255. Data runs on the working link with the highest priority.';
-  const field = { name: 'priority', label: 'Priority', value: priority, hint };
-  editNumber(`Change the priority of link ${link}`, field, { request: `PATCH /links/${link}`, link });
+  const fields = [{ name: 'priority', label: 'Priority', type: 'number', value: priority, hint }];
+  const rival = Math.max(...state.status.config.links.filter((it) => it.link !== link).map((it) => it.priority));
+  edit(`Change the priority of link ${link}`, fields, (values) => {
+    const change = { request: `PATCH /links/${link}`, body: { priority: Number(values.priority) }, link };
+    const takesOver = priority <= rival && change.body.priority > rival;
+    return takesOver ? { ...change, title: `Let data run on link ${link}` } : change;
+  });
 }
 
 export function editTimer(title, setting, value) {

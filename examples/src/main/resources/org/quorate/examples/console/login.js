@@ -29,7 +29,7 @@ async function useLink() {
 async function resume() {
   const session = await api('GET /sessions/current').catch(() => ({}));
   if (session.role) return begin(session);
-  set(state.session, { hasPassword: session.hasPassword });
+  set(state.session, { role: state.session.role ?? null, hasPassword: session.hasPassword });
   closeDialog ??= openDialog('Log in', form, { onClose: reopen });
 }
 
@@ -50,6 +50,7 @@ function logIn(secret) {
 function begin(session) {
   closeDialog?.();
   closeDialog = null;
+  if (!state.status) state.heardAt = Date.now();
   set(state, { session });
   connect(resume);
 }

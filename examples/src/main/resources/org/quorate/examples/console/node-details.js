@@ -44,7 +44,7 @@ const linkFacts = (link) =>
   facts({
     State: `${link.up ? 'up' : 'down'} for ${duration(link.stateAgeMicros / 1e6)}`,
     'Carries data': link.active ? 'yes' : 'no',
-    Diagnosis: sentence(link.diagnosisText),
+    Diagnosis: link.diagnosis === 'SOUND' ? 'works' : sentence(link.diagnosisText),
     'Round trip': `${millis(link.latencyP50Micros)} median, ${millis(link.latencyP99Micros)} for the slowest 1 %`,
     Loss: percent(1000 * (link.recentLoss ?? -1)),
     'Last answer': link.lastPongAgeMicros === null ? 'none' : `${duration(link.lastPongAgeMicros / 1e6)} ago`,

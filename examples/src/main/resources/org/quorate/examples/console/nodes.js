@@ -94,7 +94,7 @@ function linkCell({ nodeId, addresses }, number) {
   const link = state.status.links.find((each) => each.peer === nodeId && each.link === number);
   if (!link) return html`<span class="link own">${addresses[number]}</span>`;
   const diagnosis = link.diagnosis.toLowerCase().replace('_', ' ');
-  if (!link.up) return track('fault', 'down', diagnosis);
+  if (!link.up) return track('fault', 'down', link.trouble ? diagnosis : 'down');
   const figures = (sample) => {
     const [, , micros = -1, loss] = sample?.links.find(([peer, it]) => peer === nodeId && it === number) ?? [];
     return { micros, loss };

@@ -186,6 +186,26 @@ class ConsoleTourTest {
     }
 
     @Test
+void aNodeWithAFileOfItsOwnIsPreparedByHand() throws Exception {
+try (AgentProcess apple = AgentProcess.start(directory, "apple"); AgentProcess pear = AgentProcess.start(directory, "pear")) {
+apple.ask("create", apple.node().put("name", "orchard"));
+pear.join(apple);
+browser.open(apple.link());
+browser.sees("2 of 2 votes");
+pear.kill();
+browser.sees("No quorum");
+Path conf = Files.writeString(directory.resolve("corosync.conf"), Files.readString(apple.dataDir().resolve("corosync.conf")).replace("totem {", "totem {\nkeyfile: " + apple.dataDir().resolve("authkey")));
+try (AgentProcess fixed = AgentProcess.start(directory, "pear", "--conf", conf.toString(), "--node-id", "2")) {
+fixed.awaitStart();
+browser.sees("2 of 2 votes").press("Configuration").press("change the token timeout").type("millis", "4000").press("Preview");
+shoot("by-hand", "The new corosync.conf");
+browser.press("It is in place on pear");
+apply(2);
+}
+}
+}
+
+@Test
     void manyNodesAreFolded() throws Exception {
         try (TestCluster cluster = patientCluster(18);
                 Console console = Console.on(cluster.node(1)).port(0).start()) {
@@ -199,7 +219,7 @@ class ConsoleTourTest {
     private static TestCluster patientCluster(int nodes) {
         ClusterConfig.Builder config = ClusterConfig.builder("orchard")
                 .totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(3), Duration.ZERO));
-        for (int i = 1; i <= nodes; i++) config.node(NodeConfig.of(i, "node-" + i, "127.0.0." + i, "127.0.1." + i));
+        for (int i = 1; i <= nodes; i++) config.node(NodeConfig.of(i, "node-" + i, "127.0.0." + i));
         ClusterKey key = ClusterKey.generate();
         return TestCluster.start(nodes, (id, node) -> node.config(config.build(), key));
     }
