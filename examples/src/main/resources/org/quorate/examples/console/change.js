@@ -50,6 +50,7 @@ function view(change, close) {
     </div>
     <footer>
       <span>${when(isReady, agreement)}</span> ${button(change.id ? 'Close' : 'Cancel', close)}
+      ${when(isRefused, () => button('Check again', () => dryRun(change)))}
       ${when(mayForce, () => button(change.force, () => dryRun(change, { force: true })))}
       ${when(isReady, () => submitButton(`Change on ${count(nodes().length, 'node')}`))}
     </footer>

@@ -18,7 +18,7 @@ import org.quorate.examples.json.JsonObject;
 
 /** The command {@code quorate agent} in a process of its own. */
 record AgentProcess(String name, String address, Path dataDir, Path log, Process process) implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(120);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** The property {@code console.launcher} replaces the classes of this JVM, for measurements. */
     static AgentProcess start(Path directory, String name, String... options) throws IOException {

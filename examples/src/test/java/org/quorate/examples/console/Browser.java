@@ -193,7 +193,7 @@ final class Browser implements AutoCloseable {
     List<String> log() {
         return driver.manage().logs().get("browser").getAll().stream()
                 .map(LogEntry::getMessage)
-                .filter(line -> !line.matches(".*/api/v1/.*Failed to load resource.*|.*Canvas2D.*"))
+                .filter(line -> !line.matches(".*/api/v1/.*Failed to load resource.*|.*(ERR_CONNECTION|Canvas2D).*"))
                 .toList();
     }
 

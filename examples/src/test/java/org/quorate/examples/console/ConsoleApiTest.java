@@ -237,7 +237,7 @@ class ConsoleApiTest {
 
     @Test
     void runsBelowAPathOfAnotherServerWithSessionsOfItsOwn() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.start();
         try (Console mounted = Console.on(node).mount(server, "/cluster/")) {
             URI link = mounted.loginLink(Role.VIEWER);

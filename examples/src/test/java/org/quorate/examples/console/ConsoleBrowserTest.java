@@ -1,5 +1,6 @@
 package org.quorate.examples.console;
 
+import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -140,7 +141,7 @@ class ConsoleBrowserTest {
     @Test
     void aPageOnAnotherPortCanNeitherUseNorStealTheSession() throws Exception {
         CompletableFuture<String> stolen = new CompletableFuture<>();
-        HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         other.createContext("/", exchange -> {
             stolen.complete(exchange.getRequestHeaders().getFirst("Cookie"));
             exchange.getResponseHeaders().set("Content-Type", "text/html");
