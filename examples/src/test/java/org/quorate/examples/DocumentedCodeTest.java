@@ -43,7 +43,13 @@ class DocumentedCodeTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"README.md", "docs/getting-started.md", "docs/operating.md", "docs/store.md", "docs/console.md"})
+            strings = {
+                "README.md",
+                "docs/getting-started.md",
+                "docs/operating.md",
+                "docs/store.md", "docs/console.md",
+                "docs/quorum-device.md"
+            })
     void compiles(String page) throws IOException {
         List<String> blocks = CODE.matcher(Files.readString(Path.of("..", page)))
                 .results()

@@ -15,6 +15,7 @@ import org.quorate.ClusterAdmin;
 import org.quorate.ConfigComparison;
 import org.quorate.CryptoConfig;
 import org.quorate.JoinInfo;
+import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.runtime.EmbeddedClusterManager;
@@ -144,6 +145,16 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public CompletableFuture<ChangeReport> setTwoNode(boolean on) {
         return change(new ConfEdit.TwoNode(on));
+    }
+
+    @Override
+    public CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device) {
+        return future(() -> new DeviceSetup(node, services.get(), device, options).run());
+    }
+
+    @Override
+    public CompletableFuture<ChangeReport> removeQuorumDevice() {
+        return change(new ConfEdit.RemoveDevice());
     }
 
     @Override

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.quorum.sim.SimulatedCluster.Order;
 import org.quorate.quorum.vote.VoteCluster.Heard;
@@ -16,6 +18,7 @@ import org.quorate.quorum.vote.wire.VoteMessage;
 import org.quorate.quorum.vote.wire.VoteMessage.Decoded;
 import org.quorate.spi.QuorumEngine.Effect;
 import org.quorate.spi.QuorumEngine.Input;
+import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState.Flag;
 import org.quorate.testkit.Json;
 
@@ -55,6 +58,33 @@ class LocalDeviceTest {
                             .toList())
                     .isEqualTo(recorded(sender));
         }
+    }
+
+    @Test
+    void itsVotesAreNotExpectedAfterItsRemoval() {
+        VoteCluster cluster = cluster(2, OPTIONS);
+        cluster.reload(VoteCluster.nodes(1, 1));
+        assertThat(cluster.state(1).expectedVotes()).isEqualTo(2);
+    }
+
+    @Test
+    void anEarlierMessageOfThisNodeDoesNotBringBackALostVote() {
+        NodeId self = NodeId.of(1);
+        RingId ring = new RingId(1, 5);
+        VoteEngine engine =
+                new VoteEngine(new QuorumSettings(self, VoteCluster.nodes(1, 1), new TreeMap<>(OPTIONS), Map.of()));
+        int voting = NodeInfo.DEVICE_REGISTERED | NodeInfo.DEVICE_ALIVE | NodeInfo.DEVICE_CASTS;
+        VoteMessage registered = new DeviceRegister(true, NAME);
+        VoteMessage earlier = new NodeInfo(1, 1, 3, voting);
+        for (Input input : List.of(
+                new Input.ViewStarted(ring, List.of(self), List.of(self)),
+                new Input.RegisterDevice(NAME),
+                new Input.Message(self, registered.function(), registered.encode()),
+                new Input.PollDevice(NAME, ring, true),
+                new Input.PollDevice(NAME, ring, false),
+                new Input.Message(self, earlier.function(), earlier.encode()),
+                new Input.SyncDone())) engine.step(0, input, effect -> {});
+        assertThat(engine.state().totalVotes()).isEqualTo(1);
     }
 
     @Test

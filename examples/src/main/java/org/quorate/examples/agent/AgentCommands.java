@@ -61,6 +61,7 @@ public final class AgentCommands {
         all.put(
                 "explain",
                 report(StatusJson::explanation, s -> s.quorum().explanation().text()));
+        all.put("qdevice status", report(StatusJson::device, StatusText::device));
         all.put("attributes", AgentCommands::attributes);
         all.put(
                 "join-info",

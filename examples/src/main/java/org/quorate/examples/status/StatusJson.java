@@ -13,6 +13,7 @@ import org.quorate.LinkStatus.Latency;
 import org.quorate.Member;
 import org.quorate.PeerStatus;
 import org.quorate.Quorum;
+import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.View;
@@ -52,7 +53,8 @@ public final class StatusJson {
                 .put("missing", missingList(status))
                 .put("links", linkList(status))
                 .put("counters", counters)
-                .put("peers", peerList(status));
+                .put("peers", peerList(status))
+                .putAll(device(status).without("schema"));
     }
 
     /** Returns the fields of the event {@code cluster}. */
@@ -90,6 +92,7 @@ public final class StatusJson {
                 .put("links", List.of())
                 .put("counters", new JsonObject())
                 .put("peers", List.of())
+                .putNull("device")
                 .put("text", StatusText.notRunning(why));
     }
 
@@ -123,6 +126,25 @@ public final class StatusJson {
                 .put("nodeId", status.self().id().value())
                 .put("peers", peerList(status))
                 .put("drops", drops);
+    }
+
+    /** Returns this node's connection to the quorum device. */
+    public static JsonObject device(ClusterStatus status) {
+        if (status.quorum().device().isEmpty()) return JsonObject.withSchema().putNull("device");
+        QuorumDeviceStatus device = status.quorum().device().get();
+        return JsonObject.withSchema()
+                .put(
+                        "device",
+                        new JsonObject()
+                                .put("address", device.address())
+                                .put("algorithm", device.algorithm())
+                                .put("tieBreaker", device.tieBreaker())
+                                .put("connected", device.isConnected())
+                                .put("secure", device.isSecure())
+                                .put("heuristics", device.heuristics().name())
+                                .put("vote", device.vote().name())
+                                .put("votes", status.quorum().state().deviceVotes())
+                                .put("reason", device.message()));
     }
 
     /** Returns a quorum decision. */

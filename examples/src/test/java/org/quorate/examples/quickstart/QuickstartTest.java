@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,5 +43,13 @@ class QuickstartTest {
                     .sorted()
                     .toList();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void withAnArbiterOneOfTwoNodesContinues() {
+        StringWriter text = new StringWriter();
+        ArbiterQuickstart.run(new PrintWriter(text));
+        assertThat(text.toString()).containsSubsequence("Node 2 continues", "Node 1 continues", "Node 2 must wait");
     }
 }
