@@ -47,7 +47,8 @@ class DocumentedCodeTest {
                 "README.md",
                 "docs/getting-started.md",
                 "docs/operating.md",
-                "docs/store.md", "docs/console.md",
+                "docs/store.md",
+                "docs/console.md",
                 "docs/quorum-device.md"
             })
     void compiles(String page) throws IOException {

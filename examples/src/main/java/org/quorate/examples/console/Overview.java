@@ -144,7 +144,8 @@ final class Overview {
 
     private JsonObject troubled(LinkStatus link, Member peer) {
         String effect = link.isActive() ? "data runs on this link" : "data is not affected: it runs on another link";
-if (status.links().stream().noneMatch(each -> each.peer().equals(peer.id()) && each.isActive())) effect = "no link carries data to this node";
+        if (status.links().stream().noneMatch(each -> each.peer().equals(peer.id()) && each.isActive()))
+            effect = "no link carries data to this node";
         return note(Severity.WARN, describe(link, peer.name()), effect)
                 .put("nodeId", peer.id().value())
                 .put("link", link.link());

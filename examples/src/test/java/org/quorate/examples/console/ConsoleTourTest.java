@@ -3,12 +3,16 @@ package org.quorate.examples.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +24,9 @@ import org.quorate.ClusterManager;
 import org.quorate.NodeConfig;
 import org.quorate.TotemConfig;
 import org.quorate.examples.LoopbackAddress;
+import org.quorate.spi.ArbiterProvider;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.FreePort;
 
 /**
  * Visits every page and state and uses every action. Checks each picture with axe in light, dark and at the width of
@@ -148,7 +154,7 @@ class ConsoleTourTest {
 
     @Test
     void storeLocksAndServices() throws Exception {
-        try (TestCluster cluster = patientCluster(5);
+        try (TestCluster cluster = patientCluster(5, ClusterConfig.builder("orchard"));
                 Console console = Console.on(cluster.node(1)).port(0).start()) {
             for (ClusterManager node : cluster.nodes()) node.singleton("billing", lease -> () -> {});
             cluster.node(2).locks().acquire("nightly-report").join();
@@ -186,28 +192,65 @@ class ConsoleTourTest {
     }
 
     @Test
-void aNodeWithAFileOfItsOwnIsPreparedByHand() throws Exception {
-try (AgentProcess apple = AgentProcess.start(directory, "apple"); AgentProcess pear = AgentProcess.start(directory, "pear")) {
-apple.ask("create", apple.node().put("name", "orchard"));
-pear.join(apple);
-browser.open(apple.link());
-browser.sees("2 of 2 votes");
-pear.kill();
-browser.sees("No quorum");
-Path conf = Files.writeString(directory.resolve("corosync.conf"), Files.readString(apple.dataDir().resolve("corosync.conf")).replace("totem {", "totem {\nkeyfile: " + apple.dataDir().resolve("authkey")));
-try (AgentProcess fixed = AgentProcess.start(directory, "pear", "--conf", conf.toString(), "--node-id", "2")) {
-fixed.awaitStart();
-browser.sees("2 of 2 votes").press("Configuration").press("change the token timeout").type("millis", "4000").press("Preview");
-shoot("by-hand", "The new corosync.conf");
-browser.press("It is in place on pear");
-apply(2);
-}
-}
-}
+    void aNodeWithAFileOfItsOwnIsPreparedByHand() throws Exception {
+        try (AgentProcess apple = AgentProcess.start(directory, "apple");
+                AgentProcess pear = AgentProcess.start(directory, "pear")) {
+            apple.ask("create", apple.node().put("name", "orchard"));
+            pear.join(apple);
+            browser.open(apple.link());
+            browser.sees("2 of 2 votes");
+            pear.kill();
+            browser.sees("No quorum");
+            Path conf = Files.writeString(
+                    directory.resolve("corosync.conf"),
+                    Files.readString(apple.dataDir().resolve("corosync.conf"))
+                            .replace(
+                                    "totem {",
+                                    "totem {\nkeyfile: " + apple.dataDir().resolve("authkey")));
+            try (AgentProcess fixed =
+                    AgentProcess.start(directory, "pear", "--conf", conf.toString(), "--node-id", "2")) {
+                fixed.awaitStart();
+                browser.sees("2 of 2 votes")
+                        .press("Configuration")
+                        .press("change the token timeout")
+                        .type("millis", "4000")
+                        .press("Preview");
+                shoot("by-hand", "The new corosync.conf");
+                browser.press("It is in place on pear");
+                apply(2);
+            }
+        }
+    }
 
-@Test
+    @Test
+    void theQuorumDeviceHasASeat() throws Exception {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        int port = FreePort.tcp();
+        ClusterConfig.Builder config = ClusterConfig.builder("orchard")
+                .quorumOption("device.model", "net")
+                .quorumOption("device.net.algorithm", "ffsplit")
+                .quorumOption("device.net.host", host.getHostAddress())
+                .quorumOption("device.net.port", Integer.toString(port));
+        try (TestCluster cluster = patientCluster(2, config);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            browser.open(console.loginLink(Role.ADMIN));
+            shoot("device-missing", "Quorum device\ngives no vote");
+            ArbiterProvider.Server arbiter = ServiceLoader.load(ArbiterProvider.class)
+                    .findFirst()
+                    .orElseThrow()
+                    .start(new InetSocketAddress(host, port), Optional.empty(), ArbiterProvider.Limits.DEFAULT);
+            try (arbiter) {
+                browser.sees("3 of 3 votes", "One more node may fail");
+                cluster.kill(2);
+                browser.sees("2 of 3 votes", "node-2 has been missing");
+                shoot("device", "Quorum device\n1 vote");
+            }
+        }
+    }
+
+    @Test
     void manyNodesAreFolded() throws Exception {
-        try (TestCluster cluster = patientCluster(18);
+        try (TestCluster cluster = patientCluster(18, ClusterConfig.builder("orchard"));
                 Console console = Console.on(cluster.node(1)).port(0).start()) {
             cluster.kill(18);
             browser.open(console.loginLink(Role.VIEWER));
@@ -216,9 +259,8 @@ apply(2);
     }
 
     /** Starts nodes with a token timeout that tolerates a browser beside them. */
-    private static TestCluster patientCluster(int nodes) {
-        ClusterConfig.Builder config = ClusterConfig.builder("orchard")
-                .totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(3), Duration.ZERO));
+    private static TestCluster patientCluster(int nodes, ClusterConfig.Builder config) {
+        config.totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(3), Duration.ZERO));
         for (int i = 1; i <= nodes; i++) config.node(NodeConfig.of(i, "node-" + i, "127.0.0." + i));
         ClusterKey key = ClusterKey.generate();
         return TestCluster.start(nodes, (id, node) -> node.config(config.build(), key));
