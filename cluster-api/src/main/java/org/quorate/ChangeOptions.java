@@ -65,7 +65,7 @@ public final class ChangeOptions {
 
     /**
      * Returns a copy that makes the change only if the configuration still has {@code configVersion}, for example that
-     * of a dry run. Otherwise the change fails with the problem {@code VERSION_DIFFERS}. Of several changes that require
+     * of a dry run. Otherwise the change fails with the problem {@code VERSION_DIFFERS}. Of all changes that require
      * the same version, on any nodes, at most one is made. A forced {@link ClusterAdmin#leave} leaves nevertheless.
      */
     public ChangeOptions ifVersion(long configVersion) {

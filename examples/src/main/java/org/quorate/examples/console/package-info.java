@@ -1,6 +1,6 @@
 /**
  * The web console; begin with {@link org.quorate.examples.console.Console}. {@code HttpAdapter} passes requests to
- * {@code ConsoleApi}, which checks them and calls one of the {@code Routes}. Most routes execute a command of the agent.
+ * {@code ConsoleApi}, which checks them and calls one of the {@code Routes}. Most routes run a command of the agent.
  * {@code LiveData} observes the node for all open pages. The pages are resources of this package.
  */
 @NullMarked

@@ -65,10 +65,11 @@ function nodeRows(history) {
   const rows = (some) => some.map((node) => nodeRow(node, history));
   if (nodes().length <= MAX_ROWS) return rows(nodes());
   const well = nodes().filter((node) => !isTroubled(node));
+  const verb = model.isUnfolded ? 'Hide' : 'Show';
   const toggle = () => set(model, { isUnfolded: !model.isUnfolded });
   return [
     rows(nodes().filter(isTroubled)),
-    wideRow(`${count(well.length, 'node')} without trouble`, button(model.isUnfolded ? 'Hide' : 'Show', toggle, 'text')),
+    wideRow(`${count(well.length, 'node')} without trouble`, button(verb, toggle, 'text')),
     when(model.isUnfolded, () => rows(well)),
   ];
 }
