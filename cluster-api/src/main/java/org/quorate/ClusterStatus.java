@@ -15,6 +15,9 @@ public interface ClusterStatus {
     /** Returns the version of the configuration in use. */
     long configVersion();
 
+    /** Returns the configuration in use. It contains no key. */
+    ClusterConfig config();
+
     /** Returns the name of the transport. */
     String transport();
 

@@ -28,6 +28,7 @@ class DocumentedCodeTest {
             import java.time.Duration;
             import java.util.*;
             import org.quorate.*;
+            import org.quorate.examples.console.*;
             import org.quorate.testing.TestCluster;
 
             abstract class Page {
@@ -47,6 +48,7 @@ class DocumentedCodeTest {
                 "docs/getting-started.md",
                 "docs/operating.md",
                 "docs/store.md",
+                "docs/console.md",
                 "docs/quorum-device.md"
             })
     void compiles(String page) throws IOException {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterStatus;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
@@ -129,7 +130,8 @@ public final class Snapshots {
             Quorum quorum,
             List<PeerStatus> peers,
             List<LinkStatus> links,
-            Map<String, Long> counters)
+            Map<String, Long> counters,
+            ClusterConfig config)
             implements ClusterStatus {
         /** Copies the collections. */
         public StatusSnapshot {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +158,7 @@ final class ChangeCommands {
                 .put("after", report.after())
                 .put("warnings", report.warnings())
                 .put("problems", problems)
+                .put("objections", Failures.json(report.problems()))
                 .put("text", text.toString());
     }
 
@@ -186,6 +188,7 @@ final class ChangeCommands {
                 .put("running", comparison.runningVersion())
                 .put("stored", comparison.storedVersion())
                 .put("differences", comparison.differences())
+                .put("file", comparison.storedText())
                 .put("text", text.toString());
     }
 
@@ -227,7 +230,7 @@ final class ChangeCommands {
         return addresses;
     }
 
-    /** Reads {@code force}, {@code prepared} and {@code timeoutMillis}. */
+    /** Reads {@code force}, {@code dryRun}, {@code ifVersion}, {@code prepared} and {@code timeoutMillis}. */
     static ChangeOptions options(AdminRequest request) {
         TreeSet<NodeId> prepared = new TreeSet<>();
         for (JsonObject each : request.body().objects("prepared"))
@@ -240,6 +243,8 @@ final class ChangeCommands {
                         .put("step", progress.step())
                         .put("message", progress.message())
                         .put("fraction", progress.fraction())));
+        OptionalLong version = request.body().number("ifVersion");
+        if (version.isPresent()) options = options.ifVersion(version.getAsLong());
         if (request.body().isTrue("dryRun")) options = options.dryRun();
         return request.body().isTrue("force") ? options.force() : options;
     }

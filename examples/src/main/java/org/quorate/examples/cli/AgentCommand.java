@@ -19,6 +19,7 @@ import org.quorate.examples.agent.EventLog;
 import org.quorate.examples.agent.SupportBundle;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate agent}. */
@@ -66,6 +67,9 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
                     "how long this node's locks last without renewal, such as 60s (default: 3.5 token timeouts + 1s)")
     private @Nullable Duration leaseTime;
 
+    @Mixin
+    private ConsoleSwitch console = new ConsoleSwitch();
+
     @Override
     public Integer call() {
         Path dataDir = dataDir();
@@ -77,6 +81,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
             Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
             groups.forEach(agent::printGroup);
+            console.attach(agent, dataDir);
             Thread onSignal = new Thread(() -> stopAndHalt(agent, ended), "agent-stop");
             Runtime.getRuntime().addShutdownHook(onSignal);
             outcome = agent.run(new JsonObject()
@@ -86,6 +91,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
             remove(onSignal);
         } finally {
             ended.complete(outcome);
+            console.turnOff();
         }
         if (outcome.exitCode() != 0) progress(outcome.why());
         return outcome.exitCode();

@@ -1,14 +1,13 @@
 package org.quorate.examples.cli;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
 import org.quorate.JoinInfo;
 import org.quorate.NodeSetup;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.ConfigJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,7 +27,7 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
     @Override
     public Integer call() {
         JoinInfo info = info(dataDir());
-        out().println(json ? report(info).toString() : info.encode());
+        out().println(json ? ConfigJson.joinInfo(info).toString() : info.encode());
         out().flush();
         return 0;
     }
@@ -40,23 +39,6 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         }
         NodeSetup node = ClusterManager.builder().dataDir(dataDir).prepare();
         return node.joinInfo().orElseThrow(() -> new CliFailure(String.join("; ", node.warnings())));
-    }
-
-    private static JsonObject report(JoinInfo info) {
-        List<JsonObject> links = new ArrayList<>();
-        info.links()
-                .forEach((link, address) ->
-                        links.add(new JsonObject().put("link", link).put("address", address)));
-        JsonObject totem = new JsonObject();
-        info.totem().forEach(totem::put);
-        return JsonObject.withSchema()
-                .put("joinInfo", info.encode())
-                .put("address", info.address())
-                .put("fingerprint", info.fingerprint())
-                .putText("node", info.node())
-                .put("cluster", info.clusterName())
-                .put("links", links)
-                .put("totem", totem);
     }
 
     /** {@code quorate join-info inspect TEXT}. */
@@ -71,7 +53,7 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         @Override
         public Integer call() {
             JoinInfo info = JoinInfo.parse(text);
-            if (json) out().println(report(info));
+            if (json) out().println(ConfigJson.joinInfo(info));
             else print(info);
             out().flush();
             return 0;
