@@ -57,6 +57,7 @@ final class EventStreams {
 
     synchronized void close() {
         isClosed = true;
+        for (Subscription each : open) each.writer.interrupt(); // no tick will end a blocked write any more
         notifyAll();
     }
 

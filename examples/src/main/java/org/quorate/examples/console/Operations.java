@@ -71,9 +71,13 @@ final class Operations {
         return Response.json(202, json(id)).with("Location", root + "api/v1/operations/" + id);
     }
 
+    /** Refuses a misspelt request for a dry run, which would otherwise make the change. */
     static boolean isDryRun(Call call) {
-        return call.request().parameter("dryRun").equals("true")
-                || call.fields().isTrue("dryRun");
+        String query = call.request().query();
+        boolean isInBody = call.fields().isTrue("dryRun");
+        if (!query.matches("(dryRun=(true|false))?") || (call.fields().has("dryRun") && !isInBody))
+            throw HttpProblem.invalid("use ?dryRun=true for a preview, or leave it out; nothing has changed");
+        return isInBody || query.equals("dryRun=true");
     }
 
     private static void refuseDryRun(Call call) {

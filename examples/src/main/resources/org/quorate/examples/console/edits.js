@@ -70,7 +70,16 @@ export const setTwoNode = (on) =>
 export function removeNode({ name, nodeId }) {
   const change = { title: `Remove ${name} for good`, confirm: name };
   if (nodeId === state.status.nodeId) previewChange({ ...change, request: 'POST /cluster/leave' });
+  else if (nodes().length === 2 && state.status.missing.length) removeDeadPartner(name, change.title);
   else previewChange({ ...change, request: route`DELETE /nodes/${name}`, force: 'Remove with force' });
+}
+
+/** A preview needs the store, which may be read-only until the other one of two nodes is removed. */
+function removeDeadPartner(name, title) {
+  const { configVersion } = state.status.cluster;
+  const text = `This node and its store continue alone. If ${name} runs somewhere, both act and data may be lost.`;
+  const question = { title, text, confirm: `${name} is off`, verb: 'Remove with force' };
+  ask(question, () => api(route`DELETE /nodes/${name}`, { force: true }, configVersion));
 }
 
 export function reload() {

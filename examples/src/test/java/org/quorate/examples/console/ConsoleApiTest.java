@@ -219,6 +219,17 @@ class ConsoleApiTest {
                 .isEqualTo(403);
     }
 
+    @Test
+    void aMisspeltDryRunChangesNothing() throws IOException {
+        for (String query : List.of("dryRun", "dryRun=1", "dryrun=true"))
+            assertThat(admin.send("DELETE /nodes/fig?" + query).status())
+                    .as(query)
+                    .isEqualTo(422);
+        assertThat(admin.send("DELETE /nodes/fig", "{'dryRun':'true'}").status())
+                .isEqualTo(422);
+        assertThat(admin.send("GET /operations").body()).isEqualTo("{\"operations\":[]}");
+    }
+
     private void awaitAnswer(String request, String text) {
         await().atMost(AgentProcess.TIMEOUT)
                 .untilAsserted(() -> assertThat(admin.send(request).body()).contains(text));

@@ -66,8 +66,6 @@ class ConsoleBrowserTest {
             browser.in(first)
                     .sees("pear has joined", "2 of 2 votes", "the cluster stops")
                     .press("Close");
-            assertThat(browser.script("return document.activeElement.textContent"))
-                    .isEqualTo("Add a node");
 
             changeAtOnce(first, second);
             assertThat(apple.log())

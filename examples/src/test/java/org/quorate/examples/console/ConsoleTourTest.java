@@ -88,6 +88,28 @@ class ConsoleTourTest {
         }
     }
 
+    @Test
+    void theSurvivorOfTwoRemovesTheDeadNode() throws Exception {
+        try (AgentProcess apple = AgentProcess.start(directory, "apple");
+                AgentProcess pear = AgentProcess.start(directory, "pear")) {
+            apple.ask("create", apple.node().put("name", "orchard"));
+            pear.join(apple);
+            browser.open(pear.link());
+            browser.sees("2 of 2 votes").press("Add a node").press("Close");
+            assertThat(browser.script("return document.activeElement.textContent"))
+                    .isEqualTo("Add a node");
+            apple.kill();
+            browser.press("Lower expected votes…")
+                    .type("typed", "they are off")
+                    .press("Lower expected votes")
+                    .press("Details and actions for apple")
+                    .press("Remove from the cluster")
+                    .type("typed", "apple is off")
+                    .press("Remove with force")
+                    .sees("Done.", "No other nodes yet");
+        }
+    }
+
     private void configure() throws IOException {
         browser.press("Configuration").press("Add a link");
         for (String node : List.of("apple", "pear", "plum")) browser.type(node, LoopbackAddress.random());

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ClusterManager;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.testing.TestCluster;
@@ -30,8 +32,9 @@ class LiveDataTest {
         assertThat(history.json(2).toString()).contains("[-1,0]");
     }
 
-    @Test
-    void aReaderThatAcceptsNothingIsDisconnected() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReaderThatAcceptsNothingIsDisconnected(boolean byClosing) throws Exception {
         EventStreams streams = new EventStreams();
         streams.publish("status", new JsonObject().put("text", "x".repeat(2 << 20)));
         Pipe pipe = Pipe.open();
@@ -45,7 +48,8 @@ class LiveDataTest {
             });
             new Thread(writer).start();
             source.read(ByteBuffer.allocate(1));
-            for (int i = 0; i <= EventStreams.MAX_STALLED_TICKS; i++) streams.tick();
+            if (byClosing) streams.close();
+            else for (int i = 0; i <= EventStreams.MAX_STALLED_TICKS; i++) streams.tick();
             assertThatThrownBy(() -> writer.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
             assertThat(streams.hasReaders()).isFalse();
         }
