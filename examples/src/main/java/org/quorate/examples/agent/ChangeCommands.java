@@ -106,6 +106,7 @@ final class ChangeCommands {
         String done = password.length == 0
                 ? "Removed the join password of this node.\n"
                 : "Set the join password of this node.\n";
+        if (password.length > 0) request.progress("hashing the password"); // may outlast the timeout of a single answer
         request.answer(node.admin().setJoinPassword(password), set -> new JsonObject().put("text", done));
         Arrays.fill(password, '\0');
     }

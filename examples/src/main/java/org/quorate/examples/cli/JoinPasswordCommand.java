@@ -1,5 +1,6 @@
 package org.quorate.examples.cli;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.quorate.examples.json.JsonObject;
@@ -29,6 +30,6 @@ final class JoinPasswordCommand extends QuorateCommand implements Callable<Integ
             request.put("password", new String(password));
             Arrays.fill(password, '\0');
         }
-        return ask(request, TIMEOUT, false);
+        return ask(request, Duration.ofMinutes(1), false);
     }
 }

@@ -49,11 +49,13 @@ class LiveKeyChangeTest {
             byte[] second = writeKey(cluster, 2);
             assertThat(cluster.in(1, "corosync-cfgtool", "-R").exitCode()).isZero();
             awaitSealedWith(cluster, CryptoConfig.DEFAULT, second);
+            awaitChanges(1, agent.process(), senders.get(2));
 
             writeCrypto(cluster, "aes128", "sha512", 1, 2, 3, 4);
             byte[] third = writeKey(cluster, 3);
             assertThat(cluster.in(2, "corosync-cfgtool", "-R").exitCode()).isZero();
             awaitSealedWith(cluster, AES128_SHA512, third);
+            awaitChanges(2, agent.process(), senders.get(2));
 
             writeCrypto(cluster, "aes256", "sha256", 1, 2, 3, 4);
             byte[] fourth = writeKey(cluster, 4);
@@ -72,6 +74,19 @@ class LiveKeyChangeTest {
             assertThat(CpgTraffic.awaitResult(senders.get(0), 3L * messages)).isEqualTo(order);
             assertThat(CpgTraffic.awaitResult(senders.get(1), 3L * messages)).isEqualTo(order);
         }
+    }
+
+    /** Daemons begin the next change without waiting for nodes that have not finished this one. */
+    private static void awaitChanges(int count, HostProcess... jvms) {
+        for (HostProcess each : jvms)
+            Await.until(
+                    MixedRing.SOON,
+                    "the old key is discarded",
+                    each::tail,
+                    () -> each.lines().stream()
+                                    .filter(line -> line.contains("the old key is discarded"))
+                                    .count()
+                            >= count);
     }
 
     private static boolean hasBegun(HostProcess receiver, int senders) {
