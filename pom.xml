@@ -168,6 +168,8 @@
             <compilerArgs>
               <arg>${lint.args}</arg>
               <arg>-Xdoclint:all,-missing</arg>
+              <!-- otherwise the JVM generates classes for each concatenation when it first runs -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
@@ -211,7 +213,7 @@
             <runOrder>reversealphabetical</runOrder>
             <excludedGroups>${tests.exclude}</excludedGroups>
             <!-- no test runs long enough for the second compiler to pay -->
-            <argLine>-Xmx1g -ea -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading ${tests.argLine}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -ea -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading ${tests.argLine}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>

@@ -18,4 +18,15 @@ public record GroupMember(NodeId node, int id) implements Comparable<GroupMember
         int byNode = node.compareTo(other.node);
         return byNode != 0 ? byNode : Integer.compareUnsigned(id, other.id);
     }
+
+    // Called for each packet. The generated methods are slow until they are compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupMember that && id == that.id && node.equals(that.node);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * node.hashCode() + id;
+    }
 }

@@ -31,4 +31,15 @@ public record NodeId(int value) implements Comparable<NodeId> {
     public String toString() {
         return Integer.toString(value);
     }
+
+    // Called for each packet. The generated methods are slow until they are compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NodeId that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return value;
+    }
 }

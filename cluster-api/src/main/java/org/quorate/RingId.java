@@ -15,4 +15,15 @@ public record RingId(int representative, long sequence) {
     public String toString() {
         return Integer.toUnsignedString(representative) + "." + Long.toHexString(sequence);
     }
+
+    // Called for each packet. The generated methods are slow until they are compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RingId that && representative == that.representative && sequence == that.sequence;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * representative + Long.hashCode(sequence);
+    }
 }

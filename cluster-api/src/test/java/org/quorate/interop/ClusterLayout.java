@@ -104,7 +104,7 @@ public record ClusterLayout(
     }
 
     /** Returns the address of a host on a network. */
-    String address(int host, int link) {
+    public String address(int host, int link) {
         return ipv6 ? "fd77:" + link + "::" + host : "10.77." + link + "." + host;
     }
 

@@ -20,6 +20,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NameRule;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Pem;
 
 /**
@@ -139,7 +140,7 @@ public final class CertificateUpdate {
 
     private boolean isGood(X509Certificate own, CertificateAuthority authority) {
         return NodeDirectory.isSignedBy(own, authority.certificate())
-                && own.getNotAfter().toInstant().isAfter(clock.instant().plus(CertificateAuthority.LAST_DAYS));
+                && own.getNotAfter().toInstant().isAfter(clock.instant().plus(Identity.LAST_DAYS));
     }
 
     private X509Certificate renewed(

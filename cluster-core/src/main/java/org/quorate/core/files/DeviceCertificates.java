@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
 
@@ -57,7 +57,7 @@ public record DeviceCertificates(X509Certificate authority, X509Certificate cert
 
     /** Returns this object. Throws a {@link ClusterException} if a device would not accept it from {@code cluster}. */
     public DeviceCertificates checkedFor(String cluster) {
-        String name = CertificateAuthority.nodeName(certificate);
+        String name = CommonName.of(certificate);
         if (!name.equals(cluster)) throw unusable("is for the cluster '" + name + "', not for '" + cluster + "'");
         if (!NodeDirectory.isSignedBy(certificate, authority)) throw unusable("was not signed by " + AUTHORITY);
         if (!NodeDirectory.belong(certificate.getPublicKey(), key)) throw unusable("does not match " + KEY);

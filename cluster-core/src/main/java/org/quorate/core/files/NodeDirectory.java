@@ -26,7 +26,7 @@ import org.quorate.core.config.ConfSection;
 import org.quorate.core.config.ConfSection.ConfKey;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Pem;
@@ -139,7 +139,7 @@ public final class NodeDirectory {
      * @throws ClusterException with {@link Code#NODE_NOT_LISTED} if the configuration does not list this node
      */
     public NodeId self(CorosyncConf conf, LocalHost host) {
-        String name = hasCertificate() ? CertificateAuthority.nodeName(certificate(NodeFiles.NODE_CERTIFICATE)) : "";
+        String name = hasCertificate() ? CommonName.of(certificate(NodeFiles.NODE_CERTIFICATE)) : "";
         if (name.isEmpty()) return conf.localNode(host);
         ClusterConfig config = conf.toClusterConfig();
         return config.nodes().stream()
@@ -160,7 +160,7 @@ public final class NodeDirectory {
     public List<String> warnings(Clock clock) {
         if (!hasCertificate()) return List.of();
         Instant end = certificate(NodeFiles.NODE_CERTIFICATE).getNotAfter().toInstant();
-        if (end.isAfter(clock.instant().plus(CertificateAuthority.LAST_DAYS))) return List.of();
+        if (end.isAfter(clock.instant().plus(Identity.LAST_DAYS))) return List.of();
         return List.of(directory.resolve(NodeFiles.NODE_CERTIFICATE) + ": this certificate expires on " + end
                 + "; renew it with renewCertificate or 'quorate updatecerts'");
     }

@@ -34,7 +34,7 @@ import org.quorate.core.join.wire.JoinRequest;
 import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.ProbeReport;
-import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
 import org.slf4j.Logger;
@@ -289,7 +289,7 @@ final class JoinAttempt {
                     && Fingerprint.of(authority).equals(connection.welcome().authority())
                     && NodeDirectory.isSignedBy(own, authority)
                     && own.getPublicKey().equals(key.open())
-                    && CertificateAuthority.nodeName(own).equals(node)
+                    && CommonName.of(own).equals(node)
                     && NodeDirectory.belong(authority.getPublicKey(), Pem.key(signing))) {
                 List<String> warnings =
                         new ArrayList<>(findings.stream().map(Problem::message).toList());

@@ -16,6 +16,7 @@ import org.quorate.core.join.auth.LoginThrottle;
 import org.quorate.core.join.auth.ScramAuthenticator;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.CertificateRequest;
+import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ final class JoinContext {
         this.cluster = conf.toClusterConfig().clusterName();
         this.certificates = new OwnCertificates(member.directory());
         PrivateKey key = directory.nodeKey();
-        this.node = CertificateAuthority.nodeName(identity().certificate());
+        this.node = CommonName.of(identity().certificate());
         byte[] secret = key.getEncoded();
         this.authenticator = new ScramAuthenticator(member.password(), member.tokens(), secret, member.random());
         Arrays.fill(secret, (byte) 0);
@@ -152,7 +153,7 @@ final class JoinContext {
     boolean isRemoved(X509Certificate certificate) {
         if (!member.registry().isCurrent()) return false;
         if (member.registry().revoked().stream().anyMatch(each -> Fingerprint.matches(each, certificate))) return true;
-        String name = CertificateAuthority.nodeName(certificate);
+        String name = CommonName.of(certificate);
         return CorosyncConf.parse(member.admission().conf(), "corosync.conf").toClusterConfig().nodes().stream()
                 .noneMatch(node -> node.name().equals(name));
     }

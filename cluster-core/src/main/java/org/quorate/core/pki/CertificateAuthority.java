@@ -47,8 +47,6 @@ import org.quorate.ClusterException.Code;
 public final class CertificateAuthority {
     static final Duration CA_LIFE = Duration.ofDays(3650);
     static final Duration NODE_LIFE = Duration.ofDays(730);
-    /** A certificate that expires within this time is renewed. An authority that does signs nothing more. */
-    public static final Duration LAST_DAYS = Duration.ofDays(14);
 
     private static final Duration BEGINS_AGO = Duration.ofDays(1);
     private static final Duration BEFORE_CA_ENDS = Duration.ofDays(2);
@@ -111,7 +109,7 @@ public final class CertificateAuthority {
     /** Returns why the authority signs nothing more, with the remedy; empty if it signs. */
     public Optional<String> unfit(Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
-        if (!end.isBefore(now.plus(LAST_DAYS))) return Optional.empty();
+        if (!end.isBefore(now.plus(Identity.LAST_DAYS))) return Optional.empty();
         return Optional.of("the certificate of the cluster's authority expires on " + end
                 + ", so it signs no more certificates; run prepare or 'quorate updatecerts' on the member, which creates a new"
                 + " authority or lists the steps");
@@ -134,7 +132,7 @@ public final class CertificateAuthority {
             X500Name issuer =
                     X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
             X509v3CertificateBuilder builder =
-                    builder(issuer, name(commonName(issuer), "Quorate node", nodeName), nodeKey, now, last, random);
+                    builder(issuer, name(CommonName.of(issuer), "Quorate node", nodeName), nodeKey, now, last, random);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(
                     Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyAgreement));
@@ -154,17 +152,6 @@ public final class CertificateAuthority {
         } catch (CertIOException | GeneralSecurityException impossible) {
             throw new IllegalStateException("failed to build a certificate", impossible);
         }
-    }
-
-    /** Returns the node's name in a certificate that an authority issued; empty if there is none. */
-    public static String nodeName(X509Certificate certificate) {
-        return commonName(
-                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()));
-    }
-
-    private static String commonName(X500Name name) {
-        var found = name.getRDNs(BCStyle.CN);
-        return found.length == 0 ? "" : found[0].getFirst().getValue().toString();
     }
 
     static X500Name name(String organization, String unit, String common) {

@@ -4,12 +4,16 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /** A node's certificate and key, shown to every peer. {@link #toString} omits the key. */
 public final class Identity extends X509ExtendedKeyManager {
+    /** A certificate that expires within this time is renewed. An authority that does signs nothing more. */
+    public static final Duration LAST_DAYS = Duration.ofDays(14);
+
     private static final String ALIAS = "node";
 
     private final X509Certificate certificate;

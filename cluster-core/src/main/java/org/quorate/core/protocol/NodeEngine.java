@@ -74,6 +74,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     private final Backpressure backpressure = new Backpressure();
     private final Map<String, Long> counters = new TreeMap<>();
     private final Deque<RingEffect> ringEffects = new ArrayDeque<>();
+    private final Effects<RingEffect> fromRing = ringEffects::add;
 
     private RingId ringId = RingId.NONE;
     private List<Integer> members = List.of();
@@ -114,7 +115,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         this.quorum = new QuorumService(quorumEngine);
         this.reloads = new Reloads(self.value(), config);
         ConfigVersionService configVersion = new ConfigVersionService(self.value(), config.configVersion());
-        this.reload = new NodeReload(ring, ringEffects::add, reloads, configVersion, quorum, self, timers);
+        this.reload = new NodeReload(ring, fromRing, reloads, configVersion, quorum, self, timers);
         this.gracefulLeave = new GracefulLeave(ring, packer, groups, quorum);
         add(configVersion);
         add(new ControlService(self.value(), reloads));
@@ -163,7 +164,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         nowNanos = now;
         if (gracefulLeave.deadlineNanos() <= now) leaveRing(out);
         if (backpressure.deadlineNanos() <= now) backpressure.giveUp(this::stepRing, out);
-        ring.tick(now, ringEffects::add);
+        ring.tick(now, fromRing);
         performRingEffects(out);
         if (!stopped && quorum.deadlineNanos() <= now) tickQuorum(out);
         if (!stopped && reloads.deadlineNanos() <= now) reloads.tick(now, serviceEffects(out));
@@ -270,7 +271,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     // ---- ring
 
     private void stepRing(RingInput input) {
-        ring.step(nowNanos, input, ringEffects::add);
+        ring.step(nowNanos, input, fromRing);
     }
 
     private void performRingEffects(Effects<NodeEffect> out) {
@@ -354,6 +355,10 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void onMessage(int from, ByteBuffer message, boolean littleEndian, Effects<NodeEffect> out) {
         if (stopped) return;
+        if (GroupHeader.isForServices(message, littleEndian)) {
+            onServiceMessage(from, message.position(SERVICES_PREFIX.length).slice(), littleEndian, out);
+            return;
+        }
         Parsed<GroupHeader> parsed = GroupHeader.decode(message, littleEndian);
         if (parsed instanceof Parsed.Malformed<GroupHeader> bad) {
             count(bad.reason().counterName());

@@ -35,6 +35,9 @@ final class CallbackQueue implements Callbacks {
     private static final long LONG_NANOS = 5_000_000_000L;
 
     private static final int BATCH = 256;
+    /** After a retransmission or a recovery, one step can deliver many frames. */
+    static final int MAX_DEFERRED = 1024;
+
     private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);
 
     private record Entry(int bytes, Runnable task) {}
@@ -50,7 +53,7 @@ final class CallbackQueue implements Callbacks {
     private long waitingBytes; // guarded by lock
     private int highWater; // guarded by lock
     private long highWaterBytes; // guarded by lock
-    private boolean running; // guarded by lock
+    private volatile boolean running; // changed under lock
     private boolean stopping; // guarded by lock
     private volatile @Nullable ThreadPoolExecutor own; // changed under lock
     private long aliveAt; // guarded by lock
@@ -60,6 +63,9 @@ final class CallbackQueue implements Callbacks {
     private volatile boolean stuck;
     private volatile long begunAt;
     private long reported; // confined to the loop
+    private int postedInBatch; // confined to the loop
+    /** The event loop during a batch. Other threads may read an old value, but never themselves. */
+    private @Nullable Thread batching;
 
     /**
      * Creates an empty queue.
@@ -190,6 +196,7 @@ final class CallbackQueue implements Callbacks {
             stuck = false;
             schedule();
         }
+        if (!running && !stuck) return;
         long begun = begunAt;
         if (begun == reported || System.nanoTime() - begun < LONG_NANOS || size() == 0) return;
         reported = begun;
@@ -259,7 +266,24 @@ final class CallbackQueue implements Callbacks {
         if (waitingBytes > highWaterBytes) highWaterBytes = waitingBytes;
     }
 
+    /**
+     * Lets the event loop post callbacks without waking their thread, until {@link #endBatch}. A frame has up to 300
+     * messages, and waking a thread costs more than delivering one.
+     */
+    void beginBatch() {
+        batching = Thread.currentThread();
+    }
+
+    /** Runs the callbacks that were posted since {@link #beginBatch}. */
+    void endBatch() {
+        batching = null;
+        if (postedInBatch == 0) return;
+        postedInBatch = 0;
+        schedule();
+    }
+
     private void schedule() {
+        if (batching == Thread.currentThread() && ++postedInBatch < MAX_DEFERRED && backpressure == 0) return;
         lock.lock();
         try {
             if (running || waiting.isEmpty()) return;

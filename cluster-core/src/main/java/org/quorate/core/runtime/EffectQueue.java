@@ -2,6 +2,7 @@ package org.quorate.core.runtime;
 
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.quorate.engine.Effects;
 
 /**
  * The engine's effects, performed in the order in which they were added. While one effect is not durable, the next ones
@@ -10,7 +11,7 @@ import java.util.function.Consumer;
  *
  * @param <E> the engine's type of effect
  */
-final class EffectQueue<E> {
+final class EffectQueue<E> implements Effects<E> {
     /**
      * Maximum number of held effects. The ring continues without a silent node within seconds, so more effects mean
      * that the disk hangs.
@@ -23,7 +24,8 @@ final class EffectQueue<E> {
     private boolean overflowed;
 
     /** Appends an effect. If {@link #MAX_HELD} effects are held already, drops it and sets {@link #hasOverflowed}. */
-    void add(E effect) {
+    @Override
+    public void add(E effect) {
         if (held && waiting.size() >= MAX_HELD) overflowed = true;
         else waiting.add(effect);
     }

@@ -349,7 +349,13 @@ final class EventDispatcher implements NodeEvents {
     // events of the node, on the event loop
 
     @Override
+    public void stepping() {
+        callbacks.beginBatch();
+    }
+
+    @Override
     public void stepped() {
+        callbacks.endBatch();
         callbacks.checkProgress();
     }
 

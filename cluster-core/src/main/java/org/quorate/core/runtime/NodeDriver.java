@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
@@ -51,6 +52,7 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     private volatile FlightLog flight = FlightLog.SILENT; // set on the loop
     private final ConfigReader reader;
     private final EffectQueue<NodeEffect> effects = new EffectQueue<>();
+    private final Consumer<NodeEffect> performer = this::apply;
     private @Nullable TransportSession session;
     private @Nullable KeyChange keyChange;
     private EventLoop.@Nullable Alarm alarm;
@@ -100,9 +102,12 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
 
     /** Passes an input to the engine. */
     void submit(NodeInput input) {
-        guarded(() -> {
-            if (session != null) step(session, input);
-        });
+        if (stopped || session == null) return;
+        try {
+            step(session, input);
+        } catch (Throwable broken) {
+            fail(broken);
+        }
     }
 
     /** Returns the number of effects that wait for a write. */
@@ -127,7 +132,7 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     private void step(TransportSession open, NodeInput input) {
-        engine.step(open.loop().nowNanos(), input, effects::add);
+        engine.step(open.loop().nowNanos(), input, effects);
         perform();
     }
 
@@ -135,21 +140,28 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     void wake() {
         alarmAtNanos = Long.MAX_VALUE;
         if (session == null) return;
-        engine.tick(session.loop().nowNanos(), effects::add);
+        engine.tick(session.loop().nowNanos(), effects);
         perform();
     }
 
+    private void apply(NodeEffect effect) {
+        if (!stopped) effect.applyTo(this);
+    }
+
     private void perform() {
-        effects.drain(effect -> {
-            if (!stopped) effect.applyTo(this);
-        });
+        events.stepping();
+        try {
+            effects.drain(performer);
+        } finally {
+            events.stepped();
+        }
         if (effects.hasOverflowed())
             fail(
                     Code.STORAGE_FAILED,
                     "more than " + EffectQueue.MAX_HELD
                             + " effects are waiting for a write to the disk, which does not complete; check the disk",
                     null);
-        events.stepped();
+
         long deadline = engine.deadlineNanos();
         if (stopped || alarm == null || deadline == alarmAtNanos) return;
         alarmAtNanos = deadline;
@@ -162,8 +174,12 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
         try {
             action.run();
         } catch (Throwable broken) {
-            fail(Code.INTERNAL_ERROR, "internal error: " + broken + "; report this with the node's log", broken);
+            fail(broken);
         }
+    }
+
+    private void fail(Throwable broken) {
+        fail(Code.INTERNAL_ERROR, "internal error: " + broken + "; report this with the node's log", broken);
     }
 
     private void fail(Code reason, String why, @Nullable Throwable cause) {
@@ -182,7 +198,7 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     @Override
     public void received(NodeId from, ByteBuffer message) {
         byte[] copy = new byte[message.remaining()];
-        message.duplicate().get(copy);
+        message.get(message.position(), copy);
         submit(new NodeInput.Packet(copy));
     }
 

@@ -15,7 +15,10 @@ import org.quorate.spi.QuorumState;
 
 /** Receives the events of a {@link NodeDriver} in order, on the event loop. */
 interface NodeEvents {
-    /** The engine has processed an input or a deadline, and its effects were performed. */
+    /** The engine has processed an input or a deadline. Its effects follow, and then {@link #stepped}. */
+    void stepping();
+
+    /** The effects were performed, or one of them has failed. */
     void stepped();
 
     void viewInstalled(RingView view);

@@ -82,8 +82,11 @@ final class StorageThread implements AutoCloseable {
 
     private void repeat(Work work, int own) {
         try {
-            for (long pause = 1; pause > 0 && !isClosed && own == generation.get(); Thread.sleep(pause))
-                pause = attempts.attempt(() -> measure(work));
+            while (!isClosed && own == generation.get()) {
+                long pause = attempts.attempt(() -> measure(work));
+                if (pause == 0) return;
+                Thread.sleep(pause);
+            }
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
         }

@@ -33,7 +33,7 @@ import org.quorate.NodeId;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LinkParameter;
 import org.quorate.core.join.SomeHost;
-import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 
 /** A directory is whole or refused with what to do; certificates are what they should be and are renewed when they should be. */
@@ -71,7 +71,7 @@ class NodeDirectoryTest {
         assertThat(own.getSubjectAlternativeNames().stream().map(List::toString))
                 .as("no address: everybody who connects sees it")
                 .containsExactly("[2, apple]");
-        assertThat(CertificateAuthority.nodeName(own)).isEqualTo("apple");
+        assertThat(CommonName.of(own)).isEqualTo("apple");
         assertThat(own.getBasicConstraints()).isEqualTo(-1);
         assertThat(own.getKeyUsage())
                 .as("signs, and keys are sealed for it")

@@ -9,12 +9,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.NodeId;
 
 /** Callbacks run one at a time, in order, within bounds, on whatever executor there is. */
@@ -141,5 +144,39 @@ class CallbackQueueTest {
         });
         assertThat(ran).containsExactly(1);
         assertThat(queue.inCallback()).isFalse();
+    }
+
+    @Test
+    void aBatchWakesTheExecutorAtItsEnd() {
+        ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        CallbackQueue queue = new CallbackQueue(NODE, BOUNDS, Optional.of(tasks::add), () -> false, () -> {});
+        queue.beginBatch();
+        assertThat(queue.post(0, () -> ran.add(1))).isTrue();
+        queue.postAlways(() -> ran.add(2));
+        assertThat(tasks).isEmpty();
+
+        queue.endBatch();
+        tasks.remove().run();
+        assertThat(ran).containsExactly(1, 2);
+    }
+
+    @Test
+    void otherThreadsDoNotWaitForTheEndOfABatch() {
+        ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        CallbackQueue queue = new CallbackQueue(NODE, BOUNDS, Optional.of(tasks::add), () -> false, () -> {});
+        queue.beginBatch();
+        CompletableFuture.runAsync(() -> queue.postAlways(() -> {}), task -> new Thread(task).start())
+                .join();
+        assertThat(tasks).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({CallbackQueue.MAX_DEFERRED + ", 0", "32, 1000000"})
+    void aLargeBatchWakesTheExecutorBeforeItsEnd(int count, int bytes) {
+        ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        CallbackQueue queue = new CallbackQueue(NODE, BOUNDS, Optional.of(tasks::add), () -> false, () -> {});
+        queue.beginBatch();
+        for (int i = 0; i < count; i++) assertThat(queue.post(bytes, () -> {})).isTrue();
+        assertThat(tasks).hasSize(1);
     }
 }

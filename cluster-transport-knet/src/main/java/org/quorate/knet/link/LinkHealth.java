@@ -125,6 +125,7 @@ final class LinkHealth {
     }
 
     private boolean isLossy(long nowNanos, PeerLink config, long upSince) {
+        if (kind != Kind.LOSSY && pings.isPunctual(upSince)) return false;
         long judgeBefore = nowNanos - config.pingTimeout().toNanos();
         // unanswered pings in a row lead to another diagnosis
         if (unanswered > 0) judgeBefore = Math.min(judgeBefore, firstUnanswered - 1);

@@ -22,9 +22,11 @@ final class PingLog {
     private final long[] roundTrips = new long[WINDOW];
     private long sent;
     private long answered;
+    private long lastOverdueAt = Long.MIN_VALUE;
     private long extraSentAt = Long.MIN_VALUE;
 
     void sent(long nowNanos) {
+        if (sent > 0 && roundTrips[slot(1)] == UNANSWERED) lastOverdueAt = sentAt[slot(1)];
         int slot = (int) (sent++ % WINDOW);
         sentAt[slot] = nowNanos;
         roundTrips[slot] = UNANSWERED;
@@ -59,6 +61,11 @@ final class PingLog {
         if (back > kept()) return -1;
         int slot = slot(back);
         return sentAt[slot] == sentAtNanos && roundTrips[slot] == UNANSWERED ? slot : -1;
+    }
+
+    /** Returns whether each ping from {@code sinceNanos} on was answered before the next one was sent. */
+    boolean isPunctual(long sinceNanos) {
+        return lastOverdueAt < sinceNanos;
     }
 
     long sent() {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.util.ReferenceCountUtil;
@@ -51,6 +52,9 @@ final class IcmpSockets {
     private final EventLoop loop;
     private final Listener listener;
     private final Map<Way, Watch> open = new HashMap<>();
+    /** Nothing that these sockets read is used, so one byte of it is enough. */
+    private final SocketBuffers buffers = new SocketBuffers(1);
+
     private boolean warned;
     private long lastWarningNanos;
 
@@ -106,6 +110,7 @@ final class IcmpSockets {
 
     void close() {
         new ArrayList<>(open.values()).forEach(Watch::close);
+        buffers.close();
     }
 
     private final class Watch extends ChannelInboundHandlerAdapter {
@@ -119,8 +124,11 @@ final class IcmpSockets {
         }
 
         boolean connect() {
-            Bootstrap bootstrap =
-                    new Bootstrap().group(loop).channelFactory(() -> channel).handler(this);
+            Bootstrap bootstrap = new Bootstrap()
+                    .group(loop)
+                    .channelFactory(() -> channel)
+                    .option(ChannelOption.RECVBUF_ALLOCATOR, buffers)
+                    .handler(this);
             ChannelFuture registered = bootstrap.register();
             boolean connected = registered.isSuccess()
                     && channel.bind(new InetSocketAddress(way.own, 0)).isSuccess()
@@ -141,7 +149,7 @@ final class IcmpSockets {
             used = true;
             ByteBuf copy;
             try {
-                copy = channel.alloc().directBuffer(sealed.remaining());
+                copy = buffers.take(sealed.remaining());
             } catch (OutOfMemoryError shortage) {
                 warn(way, shortage);
                 return;

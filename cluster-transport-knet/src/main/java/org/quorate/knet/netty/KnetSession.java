@@ -76,6 +76,7 @@ public final class KnetSession implements TransportSession {
     private SortedMap<Integer, Integer> socketOfLink;
     private TransportSettings current; // without the key
     private long mtuRefreshNanos;
+    private long maintenanceAt = Long.MAX_VALUE;
     private volatile boolean stopped;
 
     /** Opens the sockets; see {@link org.quorate.spi.LinkTransport#open}. */
@@ -144,14 +145,16 @@ public final class KnetSession implements TransportSession {
         if (stopped || !started.compareAndSet(false, true)) return;
         sockets.startReading();
         mtuAlarm.setAt(loop.nowNanos() + mtuRefreshNanos);
-        socketAlarm.setAt(loop.nowNanos() + MAINTENANCE_NANOS);
+        scheduleMaintenance();
         tick();
     }
 
     private void tick() {
         if (stopped) return;
-        engine.tick(loop.nowNanos());
+        long now = loop.nowNanos();
+        engine.tick(now);
         settle();
+        if (now >= maintenanceAt) maintainSockets();
     }
 
     private void refreshMtus() {
@@ -163,7 +166,13 @@ public final class KnetSession implements TransportSession {
     private void maintainSockets() {
         if (stopped) return;
         sockets.maintain();
-        socketAlarm.setAt(loop.nowNanos() + MAINTENANCE_NANOS);
+        scheduleMaintenance();
+    }
+
+    /** Usually a tick of the links does it, so the alarm does not have to wake the thread. */
+    private void scheduleMaintenance() {
+        maintenanceAt = loop.nowNanos() + MAINTENANCE_NANOS;
+        socketAlarm.setAt(maintenanceAt + MAINTENANCE_NANOS / 4);
     }
 
     private void unreachable(InetAddress own, InetSocketAddress peer, UnreachableReason why) {

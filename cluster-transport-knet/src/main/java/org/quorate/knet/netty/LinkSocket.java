@@ -2,7 +2,6 @@ package org.quorate.knet.netty;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -11,7 +10,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
@@ -66,6 +64,7 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
     private final Events events;
     private final Sockets kind;
     private final DatagramChannel channel;
+    private final SocketBuffers buffers;
     /** Runs that can still grow, at most one for each destination. */
     private final List<SegmentRun> open = new ArrayList<>();
     /** Received datagrams are copied to this buffer, because ciphers need an array. */
@@ -91,6 +90,9 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
         this.segmenting = sockets.sendsSegments();
         this.channel = sockets.newChannel(ipv6());
         this.interfaceMtu = InterfaceAddresses.interfaceMtu(wanted.getAddress(), InterfaceAddresses.DEFAULT_MTU);
+        int datagramBytes = Math.min(Math.max(interfaceMtu, MIN_DATAGRAM_BYTES), MAX_DATAGRAM_BYTES);
+        this.buffers = new SocketBuffers(kind.readInBatches(channel, datagramBytes));
+        buffers.maxMessagesPerRead(READS_A_ROUND);
     }
 
     private boolean ipv6() {
@@ -99,15 +101,11 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
 
     /** Binds the socket. The result is complete when this returns. Reading begins with {@link #startReading}. */
     ChannelFuture bind(EventLoop loop) {
-        int datagramBytes = Math.min(Math.max(interfaceMtu, MIN_DATAGRAM_BYTES), MAX_DATAGRAM_BYTES);
-        int roomForARead = kind.readInBatches(channel, datagramBytes);
-        FixedRecvByteBufAllocator room = new FixedRecvByteBufAllocator(roomForARead);
-        room.maxMessagesPerRead(READS_A_ROUND);
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channelFactory(() -> channel)
-                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, room)
+                .option(ChannelOption.ALLOCATOR, SocketBuffers.UNPOOLED)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, buffers)
                 .option(ChannelOption.AUTO_READ, false)
                 .option(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
@@ -217,7 +215,7 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
     }
 
     private ByteBuf copy(ByteBuffer sealed) {
-        ByteBuf copy = channel.alloc().directBuffer(sealed.remaining());
+        ByteBuf copy = buffers.take(sealed.remaining());
         copy.writeBytes(sealed.duplicate());
         return copy;
     }
@@ -225,7 +223,7 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
     private void writeInRuns(InetSocketAddress to, ByteBuffer sealed) {
         int index = find(to);
         if (index < 0) {
-            open.add(new SegmentRun(to, sealed, channel.alloc()));
+            open.add(new SegmentRun(to, sealed, buffers));
             return;
         }
         SegmentRun run = open.get(index);
@@ -235,7 +233,7 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
             write(run);
             channel.flush();
         } else {
-            SegmentRun next = new SegmentRun(to, sealed, channel.alloc()); // first, because memory may be short
+            SegmentRun next = new SegmentRun(to, sealed, buffers); // first, because memory may be short
             write(run);
             open.set(index, next);
         }
@@ -353,6 +351,7 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        buffers.close();
         if (!retired) events.closed(this);
     }
 

@@ -79,10 +79,13 @@ final class NettyLoop implements EventLoop {
         return new LoopAlarm(action);
     }
 
-    /** Moving a deadline back costs nothing: the old wake-up stays, and sets a new one when it fires. */
+    /** Moving a deadline back a little costs nothing: the old wake-up stays, and sets a new one when it fires. */
     private final class LoopAlarm implements Alarm {
         /** Marks a wake-up that waits for the backlog. No deadline is earlier. */
         private static final long AFTER_BACKLOG = Long.MIN_VALUE;
+
+        /** A wake-up that would be this early is moved, so that an idle node does not wake for nothing. */
+        private static final long FAR_NANOS = 20_000_000L;
 
         private final Runnable action;
         private final Runnable wake = this::wake;
@@ -97,7 +100,7 @@ final class NettyLoop implements EventLoop {
         @Override
         public void setAt(long deadlineNanos) {
             deadline = deadlineNanos;
-            if (deadlineNanos < wakeAt) arm();
+            if (deadlineNanos < wakeAt || (wakeUp != null && deadlineNanos - wakeAt > FAR_NANOS)) arm();
         }
 
         private void arm() {
@@ -105,6 +108,7 @@ final class NettyLoop implements EventLoop {
             if (wakeUp != null) wakeUp.cancel(false);
             wakeUp = null;
             wakeAt = deadline;
+            if (deadline == Long.MAX_VALUE) return;
             long delay = deadline - nowNanos();
             try {
                 if (delay <= 0) loop.execute(wake);

@@ -1,7 +1,6 @@
 package org.quorate.knet.netty;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
@@ -22,10 +21,10 @@ final class SegmentRun {
     private boolean complete;
 
     /** Starts a run with a copy of {@code first}. */
-    SegmentRun(InetSocketAddress to, ByteBuffer first, ByteBufAllocator allocator) {
+    SegmentRun(InetSocketAddress to, ByteBuffer first, SocketBuffers buffers) {
         this.to = to;
         this.segmentBytes = first.remaining();
-        this.bytes = allocator.directBuffer(Math.max(segmentBytes, Math.min(MAX_BYTES, MAX_SEGMENTS * segmentBytes)));
+        this.bytes = buffers.take(Math.max(segmentBytes, Math.min(MAX_BYTES, MAX_SEGMENTS * segmentBytes)));
         copy(first);
     }
 

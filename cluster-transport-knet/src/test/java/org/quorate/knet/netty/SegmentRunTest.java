@@ -2,7 +2,6 @@ package org.quorate.knet.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -13,7 +12,7 @@ class SegmentRunTest {
     private static final InetSocketAddress TO = new InetSocketAddress(InetAddress.getLoopbackAddress(), 5405);
 
     private static SegmentRun run(int bytes) {
-        return new SegmentRun(TO, ByteBuffer.allocate(bytes), UnpooledByteBufAllocator.DEFAULT);
+        return new SegmentRun(TO, ByteBuffer.allocate(bytes), new SocketBuffers(0));
     }
 
     @Test
@@ -58,7 +57,7 @@ class SegmentRunTest {
     @Test
     void theCallersBufferStaysAsItWas() {
         ByteBuffer datagram = ByteBuffer.allocate(100).position(20);
-        SegmentRun run = new SegmentRun(TO, datagram, UnpooledByteBufAllocator.DEFAULT);
+        SegmentRun run = new SegmentRun(TO, datagram, new SocketBuffers(0));
         run.append(datagram);
         assertThat(datagram.position()).isEqualTo(20);
         assertThat(run.bytes().readableBytes()).isEqualTo(160);

@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.quorate.ClusterManager;
 import org.quorate.Group;
 import org.quorate.GroupChange;
@@ -55,7 +56,7 @@ public final class GroupNode implements GroupListener {
     private long cpuNanos;
     private int latencyCount;
 
-    private GroupNode(int self, GroupLoad load) {
+    GroupNode(int self, GroupLoad load) {
         this.self = self;
         this.load = load;
         boolean single = load.mode() == GroupLoad.Mode.LATENCY;
@@ -82,19 +83,23 @@ public final class GroupNode implements GroupListener {
 
     private int run(ClusterManager node) throws InterruptedException {
         try (Group group = node.joinGroup(GROUP + load.bytes(), this)) {
-            if (!complete.await(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-                System.err.println("node " + self + ": only " + group.members().size() + " members");
-                return 1;
-            }
-            if (self <= load.senders()) send(group);
-            long wait = LIMIT.plus(load.limit()).toSeconds();
-            boolean whole = ended.await(wait, TimeUnit.SECONDS);
-            System.out.println(report(whole));
-            return whole && wrong == 0 ? 0 : 1;
+            return run(message -> send(group, message));
         }
     }
 
-    private void send(Group group) throws InterruptedException {
+    /** Runs the load and returns the exit code. {@code group} sends a copy of a message to all members. */
+    int run(Consumer<byte[]> group) throws InterruptedException {
+        if (!complete.await(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            System.err.println("node " + self + ": members are missing");
+            return 1;
+        }
+        if (self <= load.senders()) sendAll(group);
+        boolean whole = ended.await(LIMIT.plus(load.limit()).toSeconds(), TimeUnit.SECONDS);
+        System.out.println(report(whole));
+        return whole && wrong == 0 ? 0 : 1;
+    }
+
+    private void sendAll(Consumer<byte[]> group) throws InterruptedException {
         LoadMessage message = LoadMessage.make(self, load.bytes());
         long sequence = 0;
         long start = System.nanoTime();
@@ -110,14 +115,13 @@ public final class GroupNode implements GroupListener {
             }
             int flags = now < measuredAt ? LoadMessage.WARM_UP : 0;
             if (flags == 0) counted++;
-            send(group, message.stamped(sequence++, now, flags));
+            group.accept(message.stamped(sequence++, now, flags));
             if (now >= measuredAt && !load.gap().isZero()) {
                 awaitIdle();
                 LockSupport.parkNanos(load.gap().toNanos());
             }
         }
-        send(
-                group,
+        group.accept(
                 LoadMessage.make(self, LoadMessage.HEADER_BYTES).stamped(sequence, System.nanoTime(), LoadMessage.END));
     }
 
@@ -137,13 +141,20 @@ public final class GroupNode implements GroupListener {
 
     @Override
     public void onMembersChange(GroupChange change) {
-        if (change.members().size() >= load.members()) complete.countDown();
+        membersChanged(change.members().size());
+    }
+
+    void membersChanged(int members) {
+        if (members >= load.members()) complete.countDown();
     }
 
     @Override
     public void onMessage(GroupMessage received) {
+        delivered(received.payload());
+    }
+
+    void delivered(byte[] payload) {
         long now = System.nanoTime();
-        byte[] payload = received.payload();
         LoadMessage message = LoadMessage.of(payload);
         if (!message.isValid() || message.sender() < 0 || message.sender() >= next.length) {
             wrong++;
@@ -191,6 +202,9 @@ public final class GroupNode implements GroupListener {
                 .put("messagesPerSecond", Math.round(messages / seconds))
                 .put("megabytesPerSecond", Math.round(bytes / seconds / 1e4) / 100.0)
                 .put("longestGapMillis", longestGapNanos / 1_000_000)
+                .put(
+                        "beganAtMillis",
+                        ManagementFactory.getRuntimeMXBean().getUptime() - (System.nanoTime() - firstNanos) / 1_000_000)
                 .put("cpuNanos", cpuNanos)
                 .put("heapLiveBytes", heapLiveBytes());
         if (latencyCount == 0) return line;

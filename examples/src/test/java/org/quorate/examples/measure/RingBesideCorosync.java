@@ -5,30 +5,32 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.quorate.examples.bench.GroupNode;
+import org.quorate.examples.bench.JGroupsNode;
 import org.quorate.examples.interop.CpgTraffic;
 import org.quorate.examples.json.JsonFormatException;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.interop.Await;
 import org.quorate.interop.ClusterLayout;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.HostProcess;
 
 /**
- * Ordered messages of Corosync daemons with clients of libcpg and of JVM nodes, in turn, in the same kind of network
- * with the same configuration: throughput, processor time and latency. One line of JSON a measurement, then one for
- * each cell with medians and ratios.
+ * Ordered messages of several sides, in turn, in the same kind of network: throughput, processor time and latency. The
+ * sides are {@code corosync}, daemons with clients of libcpg; {@code quorate}; {@code tuned}, the same with {@code
+ * jvm.options}; {@code jgroups-tcp} and {@code jgroups-udp}, also with {@code -aes} appended; and the absolute path of
+ * another checkout that has been built.
  *
  * <pre>{@code
- * examples/measure RingBesideCorosync [rounds=3] [nodes=2,3] [sizes=64,1024,8192,65536,1047552] [senders=1,all]
- *     [latency=yes] [warmup=8] [seconds=4]
+ * examples/measure RingBesideCorosync [sides=corosync,quorate] [rounds=3] [nodes=2,3] [senders=1,all]
+ *     [sizes=64,1024,8192,65536,1047552] [latency=yes|no|only] [warmup=8] [seconds=4] [profile=no]
  * }</pre>
  */
 public final class RingBesideCorosync {
@@ -36,33 +38,18 @@ public final class RingBesideCorosync {
     private static final Pattern FIGURE = Pattern.compile("([a-z0-9_]+)=([0-9.]+)");
     private static final AtomicInteger LOGS = new AtomicInteger();
     private static final int IDLE_GAP_MICROS = 50_000;
+    private static final int SPARE_SECONDS = 40;
 
     /** One kind of measurement. */
     private record Cell(String mode, int nodes, int senders, int bytes, int gapMicros) {
-        JsonObject json() {
-            return new JsonObject()
-                    .put("mode", mode)
-                    .put("nodes", nodes)
-                    .put("senders", senders)
-                    .put("bytes", bytes)
-                    .put("gapMicros", gapMicros);
+        @Override
+        public String toString() {
+            return mode + ", " + senders + " of " + nodes + " send " + bytes + " bytes"
+                    + (gapMicros > 0 ? ", idle" : "");
         }
     }
 
-    /** What came of one. Times in microseconds; zero where it has no meaning. */
-    private record Figures(
-            double perSecond, double cpuMicros, double p50, double p99, double p999, double longestGapMillis) {
-        JsonObject json() {
-            return new JsonObject()
-                    .put("perSecond", Math.round(perSecond))
-                    .put("cpuMicros", rounded(cpuMicros))
-                    .put("p50Micros", rounded(p50))
-                    .put("p99Micros", rounded(p99))
-                    .put("p999Micros", rounded(p999))
-                    .put("longestGapMillis", rounded(longestGapMillis));
-        }
-    }
-
+    private final Results results = new Results();
     private final Map<String, String> settings;
     private final Path program = CpgTraffic.compile("cpg_load", "-lcpg");
 
@@ -79,29 +66,27 @@ public final class RingBesideCorosync {
 
     private void run() {
         int rounds = Integer.parseInt(setting("rounds", "3"));
-        for (int nodes : numbers("nodes", "2,3")) {
-            for (List<Cell> together : cells(nodes)) {
-                Map<Cell, List<Figures>> daemons = new LinkedHashMap<>();
-                Map<Cell, List<Figures>> jvms = new LinkedHashMap<>();
-                for (int round = 0; round < rounds; round++) {
-                    report("corosync", together, daemons(together), daemons);
-                    report("quorate", together, jvms(together), jvms);
-                }
-                for (Cell cell : together) {
-                    Figures theirs = medians(daemons.getOrDefault(cell, List.of()));
-                    Figures ours = medians(jvms.getOrDefault(cell, List.of()));
-                    System.out.println(JsonObject.withSchema()
-                            .put("cell", cell.json())
-                            .put("corosync", theirs.json())
-                            .put("quorate", ours.json())
-                            .put("ratio", ratios(ours, theirs)));
-                }
-            }
+        for (int nodes : numbers("nodes", "2,3"))
+            for (List<Cell> together : cells(nodes))
+                for (int round = 0; round < rounds; round++)
+                    for (String side : setting("sides", "corosync,quorate").split(",")) measure(side, together);
+        results.summary();
+    }
+
+    private void measure(String side, List<Cell> cells) {
+        try {
+            List<Map<String, Double>> figures = side.equals("corosync") ? daemons(cells) : jvms(side, cells);
+            for (int i = 0; i < cells.size(); i++) results.report(side + ", " + cells.get(i), figures.get(i));
+        } catch (IllegalStateException | AssertionError failed) {
+            if (!side.startsWith("jgroups")) throw failed;
+            System.out.println(new JsonObject().put("what", side).put("failed", failed.toString()));
         }
     }
 
     /** Cells that differ in size only are measured one after the other with the same processes. */
     private List<List<Cell>> cells(int nodes) {
+        List<Cell> busy = List.of(new Cell("latency", nodes, 1, 64, 0));
+        if (setting("latency", "yes").equals("only")) return List.of(busy);
         List<List<Cell>> cells = new ArrayList<>();
         for (String senders : setting("senders", "1,all").split(",")) {
             List<Cell> together = new ArrayList<>();
@@ -110,7 +95,7 @@ public final class RingBesideCorosync {
             cells.add(together);
         }
         if (setting("latency", "yes").equals("yes")) {
-            cells.add(List.of(new Cell("latency", nodes, 1, 64, 0)));
+            cells.add(busy);
             cells.add(List.of(new Cell("latency", nodes, 1, 64, IDLE_GAP_MICROS)));
         }
         return cells;
@@ -126,13 +111,17 @@ public final class RingBesideCorosync {
                 .toArray();
     }
 
+    private int warmUp() {
+        return Integer.parseInt(setting("warmup", "8"));
+    }
+
     private int seconds() {
         return Integer.parseInt(setting("seconds", "4"));
     }
 
     // ---- Corosync
 
-    private List<Figures> daemons(List<Cell> cells) {
+    private List<Map<String, Double>> daemons(List<Cell> cells) {
         int nodes = cells.get(0).nodes();
         try (CorosyncCluster cluster = CorosyncCluster.start(ClusterLayout.of(nodes))) {
             Integer[] all = IntStream.rangeClosed(1, nodes).boxed().toArray(Integer[]::new);
@@ -144,7 +133,7 @@ public final class RingBesideCorosync {
         }
     }
 
-    private Figures daemonLoad(CorosyncCluster cluster, Cell cell) {
+    private Map<String, Double> daemonLoad(CorosyncCluster cluster, Cell cell) {
         List<HostProcess> clients = new ArrayList<>();
         for (int host = 1; host <= cell.nodes(); host++) {
             List<String> command = new ArrayList<>(List.of(
@@ -175,10 +164,10 @@ public final class RingBesideCorosync {
             messages = figures.get("msgs");
             perSecond = figures.get("msgs_per_s");
         }
-        return new Figures(perSecond, cpu * 1e6 / messages, 0, 0, 0, 0);
+        return Map.of("perSecond", perSecond, "cpuMicros", cpu * 1e6 / messages);
     }
 
-    private Figures daemonLatency(CorosyncCluster cluster, Cell cell) {
+    private Map<String, Double> daemonLatency(CorosyncCluster cluster, Cell cell) {
         int count = cell.gapMicros() > 0 ? seconds() * 1_000_000 / cell.gapMicros() : seconds() * 4000;
         HostProcess client = spawn(
                 cluster,
@@ -195,7 +184,8 @@ public final class RingBesideCorosync {
                         "-g",
                         "" + cell.gapMicros()));
         Map<String, Double> figures = figures(client);
-        return new Figures(0, 0, figures.get("p50"), figures.get("p99"), figures.get("p999"), 0);
+        return Map.of(
+                "p50Micros", figures.get("p50"), "p99Micros", figures.get("p99"), "p999Micros", figures.get("p999"));
     }
 
     private static HostProcess spawn(CorosyncCluster cluster, int host, List<String> command) {
@@ -215,65 +205,81 @@ public final class RingBesideCorosync {
 
     // ---- JVM nodes
 
-    private List<Figures> jvms(List<Cell> cells) {
+    private List<Map<String, Double>> jvms(String side, List<Cell> cells) {
         Cell first = cells.get(0);
         String sizes = cells.stream().map(cell -> "" + cell.bytes()).collect(Collectors.joining(","));
         try (CorosyncCluster cluster =
                 CorosyncCluster.start(ClusterLayout.of(first.nodes()).withDaemons())) {
             List<HostProcess> nodes = new ArrayList<>();
             for (int host = 1; host <= first.nodes(); host++)
-                nodes.add(spawn(cluster, host, node(cluster, host, first, sizes)));
-            List<List<JsonObject>> results =
-                    nodes.stream().map(RingBesideCorosync::results).toList();
+                nodes.add(spawn(cluster, host, node(side, cluster, host, first, sizes)));
+            if (setting("profile", "no").equals("yes"))
+                ThreadProfile.print(side, cluster, nodes.get(0), warmUp() + seconds());
+            List<List<JsonObject>> reports =
+                    nodes.stream().map(node -> awaitReports(node, cells.size())).toList();
             return IntStream.range(0, cells.size())
                     .mapToObj(i ->
-                            figures(results.stream().map(lines -> lines.get(i)).toList()))
+                            figures(reports.stream().map(lines -> lines.get(i)).toList()))
                     .toList();
         }
     }
 
-    private static Figures figures(List<JsonObject> ofNodes) {
+    private static Map<String, Double> figures(List<JsonObject> ofNodes) {
         if (ofNodes.stream().map(each -> each.text("order")).distinct().count() != 1)
             throw new IllegalStateException("different orders: " + ofNodes);
+        if (ofNodes.stream().anyMatch(each -> real(each, "wrong") > 0 || !each.isTrue("ended")))
+            throw new IllegalStateException("wrong or missing messages: " + ofNodes);
         JsonObject first = ofNodes.get(0);
+        if (first.has("p50Micros"))
+            return Stream.of("p50Micros", "p99Micros", "p999Micros", "beganAtMillis")
+                    .filter(first::has)
+                    .collect(Collectors.toMap(name -> name, name -> real(first, name)));
         double cpu =
                 ofNodes.stream().mapToDouble(each -> real(each, "cpuNanos")).sum();
-        return new Figures(
-                real(first, "messagesPerSecond"),
-                cpu / 1e3 / real(first, "messages"),
-                real(first, "p50Micros"),
-                real(first, "p99Micros"),
-                real(first, "p999Micros"),
-                real(first, "longestGapMillis"));
+        return Map.of("perSecond", real(first, "messagesPerSecond"), "cpuMicros", cpu / 1e3 / real(first, "messages"));
     }
 
-    private List<String> node(CorosyncCluster cluster, int host, Cell cell, String sizes) {
-        return List.of(
+    private List<String> node(String side, CorosyncCluster cluster, int host, Cell cell, String sizes) {
+        List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-Xmx256m",
+                side.equals("tuned") ? "@" + Path.of("jvm.options").toAbsolutePath() : "-XX:+UseSerialGC",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                 "-cp",
-                System.getProperty("java.class.path"),
-                GroupNode.class.getName(),
-                cluster.configFile(host).toString(),
-                cluster.hostFolder(host).resolve("data").toString(),
-                "" + host,
-                cell.mode(),
-                "" + cell.nodes(),
-                "" + cell.senders(),
-                sizes,
-                "" + Integer.parseInt(setting("warmup", "8")) * 1000,
-                "" + seconds() * 1000,
-                "" + cell.gapMicros(),
-                "0");
+                side.startsWith("/")
+                        ? side + "/examples/target/classes:" + side + "/examples/target/lib/*"
+                        : System.getProperty("java.class.path")));
+        if (side.startsWith("jgroups")) {
+            String hosts = IntStream.rangeClosed(1, cell.nodes())
+                    .mapToObj(each -> cluster.layout().address(each, 0))
+                    .collect(Collectors.joining(","));
+            command.addAll(
+                    List.of("-Xmx1g", "-Djava.net.preferIPv4Stack=true", JGroupsNode.class.getName(), side, hosts));
+        } else if (side.equals("quorate") || side.equals("tuned") || side.startsWith("/")) {
+            Path data = cluster.hostFolder(host).resolve("data");
+            command.addAll(List.of("-Xmx256m", GroupNode.class.getName(), "" + cluster.configFile(host), "" + data));
+        } else {
+            throw new IllegalArgumentException(
+                    "unknown side " + side + "; use corosync, quorate, tuned or jgroups-tcp");
+        }
+        command.addAll(List.of("" + host, cell.mode(), "" + cell.nodes(), "" + cell.senders(), sizes));
+        command.addAll(List.of("" + warmUp() * 1000, "" + seconds() * 1000, "" + cell.gapMicros(), "0"));
+        return command;
     }
 
-    private static List<JsonObject> results(HostProcess node) {
-        int exit = node.awaitExit(LIMIT.multipliedBy(3));
-        if (exit != 0) throw new IllegalStateException("exit " + exit + ": " + node.tail());
+    /** Looks only once a second, because this JVM shares the processors with the nodes. */
+    private List<JsonObject> awaitReports(HostProcess node, int count) {
+        for (int left = count * (warmUp() + seconds() + SPARE_SECONDS);
+                reports(node).size() < count;
+                left--) {
+            if (left == 0) throw new IllegalStateException("no result: " + node.tail());
+            Await.pass(Duration.ofSeconds(1));
+        }
+        return reports(node);
+    }
+
+    private static List<JsonObject> reports(HostProcess node) {
         return node.lines().stream()
-                .filter(each -> each.startsWith("{"))
+                .filter(each -> each.startsWith("{") && each.endsWith("}"))
                 .map(RingBesideCorosync::parsed)
                 .toList();
     }
@@ -288,48 +294,5 @@ public final class RingBesideCorosync {
 
     private static double real(JsonObject from, String name) {
         return from.fraction(name).orElse(0);
-    }
-
-    // ---- both
-
-    private static void report(String side, List<Cell> cells, List<Figures> figures, Map<Cell, List<Figures>> all) {
-        for (int i = 0; i < cells.size(); i++) {
-            Cell cell = cells.get(i);
-            all.computeIfAbsent(cell, c -> new ArrayList<>()).add(figures.get(i));
-            System.out.println(new JsonObject()
-                    .put("side", side)
-                    .put("cell", cell.json())
-                    .put("figures", figures.get(i).json()));
-        }
-    }
-
-    private static Figures medians(List<Figures> all) {
-        return new Figures(
-                median(all, Figures::perSecond),
-                median(all, Figures::cpuMicros),
-                median(all, Figures::p50),
-                median(all, Figures::p99),
-                median(all, Figures::p999),
-                median(all, Figures::longestGapMillis));
-    }
-
-    private static double median(List<Figures> all, ToDoubleFunction<Figures> figure) {
-        double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-    }
-
-    private static String ratios(Figures ours, Figures theirs) {
-        return String.format(
-                Locale.ROOT,
-                "throughput %.2f, CPU %.2f, p50 %.2f, p99 %.2f, p99.9 %.2f",
-                ours.perSecond() / theirs.perSecond(),
-                ours.cpuMicros() / theirs.cpuMicros(),
-                ours.p50() / theirs.p50(),
-                ours.p99() / theirs.p99(),
-                ours.p999() / theirs.p999());
-    }
-
-    private static double rounded(double value) {
-        return Math.round(value * 10) / 10.0;
     }
 }

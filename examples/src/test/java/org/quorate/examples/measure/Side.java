@@ -1,5 +1,6 @@
 package org.quorate.examples.measure;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -20,14 +21,6 @@ enum Side {
         @Override
         HostProcess start(CorosyncCluster cluster, int host) {
             return cluster.startDaemon(host);
-        }
-
-        @Override
-        Optional<Instant> lookingForOthers(HostProcess process) {
-            return process.lines().stream()
-                    .filter(line -> line.contains("totemknet initialized"))
-                    .findFirst()
-                    .map(Side::timeOfDaemon);
         }
 
         @Override
@@ -52,16 +45,6 @@ enum Side {
                     cluster.configFile(host).toString(),
                     "--data-dir",
                     cluster.hostFolder(host).resolve("data").toString());
-        }
-
-        @Override
-        Optional<Instant> lookingForOthers(HostProcess process) {
-            return process.lines().stream()
-                    .filter(line -> line.startsWith("{") && line.contains("\"event\":\"start\""))
-                    .flatMap(Side::read)
-                    .flatMap(state -> state.text("time").stream())
-                    .map(Instant::parse)
-                    .findFirst();
         }
 
         @Override
@@ -95,8 +78,14 @@ enum Side {
     /** Starts a node on a host; does not wait for it. */
     abstract HostProcess start(CorosyncCluster cluster, int host);
 
-    /** When a node began to look for others; empty while it has not. */
-    abstract Optional<Instant> lookingForOthers(HostProcess process);
+    /** Lets the launcher build its jar and its archive, which it does once. */
+    static void prepare() throws IOException, InterruptedException {
+        new ProcessBuilder(LAUNCHER.toString(), "--version")
+                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
+    }
 
     /**
      * When a node wrote down that it is in a ring of so many; the first time not before {@code since}; empty while it

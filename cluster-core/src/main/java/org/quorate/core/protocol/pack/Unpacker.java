@@ -72,6 +72,11 @@ public final class Unpacker {
      */
     public void accept(int node, PackedFrame frame, Sink sink) {
         Map<Integer, Assembly> set = syncing ? duringSync : ordinary;
+        if (frame.continuation() == 0 && frame.fragmented() == 0) {
+            set.remove(node);
+            for (ByteBuffer whole : frame.parts()) sink.message(node, whole);
+            return;
+        }
         Assembly assembly = set.computeIfAbsent(node, n -> new Assembly());
         if (!assembly.isContinuedBy(frame)) assembly.begin(frame.continuation() != 0);
         if (assembly.skipping) skippedFrames++;

@@ -29,6 +29,11 @@ final class PauseCheck {
         state.deadlines.set(Timer.PAUSE_STAMP, state.nowNanos + state.timers.pauseStampNanos());
     }
 
+    /** Lets the token of an idle ring do the work of the timer, which then need not wake the node. */
+    void stampUnlessPaused() {
+        if (!isPaused()) stamp();
+    }
+
     private boolean isPaused() {
         return state.nowNanos - stampedNanos > state.timers.pauseLimitNanos();
     }

@@ -1,11 +1,10 @@
 package org.quorate.core.protocol.ring;
 
-import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** The ring's deadlines, one for each timer. */
+@SuppressWarnings("EnumOrdinal") // an EnumMap would box five times for each token
 final class RingDeadlines {
     /** The timers, in the order in which simultaneous ones fire. Source: totem.md sections 2.4 and 3. */
     enum Timer {
@@ -31,43 +30,51 @@ final class RingDeadlines {
 
     private static final long OFF = Long.MAX_VALUE;
 
-    private final EnumMap<Timer, Long> due = new EnumMap<>(Timer.class);
+    private static final Timer[] TIMERS = Timer.values();
+
+    private final long[] due = new long[TIMERS.length];
+
+    RingDeadlines() {
+        clear();
+    }
 
     void set(Timer timer, long atNanos) {
-        due.put(timer, atNanos);
+        due[timer.ordinal()] = atNanos;
     }
 
     void cancel(Timer timer) {
-        due.remove(timer);
+        set(timer, OFF);
     }
 
     /** Postpones a timer that is set. */
     void putOff(Timer timer, long nanos) {
-        due.computeIfPresent(timer, (which, at) -> at + nanos);
+        if (isSet(timer)) due[timer.ordinal()] += nanos;
     }
 
     void clear() {
-        due.clear();
+        Arrays.fill(due, OFF);
     }
 
     boolean isSet(Timer timer) {
-        return due.containsKey(timer);
+        return due[timer.ordinal()] != OFF;
     }
 
     long earliest() {
-        long earliest = OFF;
-        for (long at : due.values()) earliest = Math.min(earliest, at);
-        return earliest;
+        return due[first()];
     }
 
-    /** Removes and returns the first timer that is due at {@code nowNanos}; empty if none is. */
-    Optional<Timer> takeDue(long nowNanos) {
-        Optional<Timer> first = due.entrySet().stream()
-                .filter(e -> e.getValue() <= nowNanos)
-                .min(Comparator.comparing((Map.Entry<Timer, Long> e) -> e.getValue())
-                        .thenComparing(Map.Entry::getKey))
-                .map(Map.Entry::getKey);
-        first.ifPresent(due::remove);
+    /** Removes and returns the first timer that is due at {@code nowNanos}; null if none is. */
+    @Nullable
+    Timer takeDue(long nowNanos) {
+        int first = first();
+        if (due[first] > nowNanos) return null;
+        due[first] = OFF;
+        return TIMERS[first];
+    }
+
+    private int first() {
+        int first = 0;
+        for (int i = 1; i < due.length; i++) if (due[i] < due[first]) first = i;
         return first;
     }
 }

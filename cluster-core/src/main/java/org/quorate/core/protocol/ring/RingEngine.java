@@ -2,7 +2,6 @@ package org.quorate.core.protocol.ring;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.quorate.NodeId;
@@ -108,6 +107,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
 
     public Map<String, Long> counters() {
         Map<String, Long> all = new TreeMap<>(state.counters);
+        all.put("ring.tokens", state.tokens);
         all.put("ring.retransmitted", state.tokenVisit.retransmitted());
         all.put("ring.retransmit-requested", state.tokenVisit.requested());
         all.put("ring.backpressure", (long) state.tokenVisit.backpressure());
@@ -124,8 +124,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
     public void tick(long now, Effects<RingEffect> out) {
         state.nowNanos = now;
         if (isRunning()) pauseCheck.observe(out);
-        for (Optional<Timer> due = state.deadlines.takeDue(now); due.isPresent(); due = state.deadlines.takeDue(now))
-            fire(due.get(), out);
+        for (Timer due; (due = state.deadlines.takeDue(now)) != null; ) fire(due, out);
     }
 
     @Override

@@ -44,6 +44,8 @@ final class RingState {
     /** The node that gets the token from this one. */
     int next;
 
+    /** The number of accepted tokens. */
+    long tokens;
     /** The sequence of the last accepted token. */
     int lastTokenSeq;
     /** The token or commit token that was last sent or is being held. It is sent again if nothing follows. */

@@ -48,7 +48,7 @@ final class TokenPassing {
             state.count("drop.ring.implausible-token");
             return;
         }
-        state.count("ring.tokens");
+        state.tokens++;
         boolean recovering = state.phase == RingPhase.RECOVERY;
         TokenVisit.Outcome outcome =
                 state.tokenVisit.visit(token, state.ringId, recovering, state.syncing, state.next, out);
@@ -71,6 +71,7 @@ final class TokenPassing {
         if (state.phase == RingPhase.OPERATIONAL) state.order.deliverReady(out);
         if (!recovering) out.add(ACCEPTED);
         if (roundTrips.isAwaited()) continueRoundTrips(recovering, token.seq(), out);
+        if (held) pauseCheck.stampUnlessPaused();
         state.armToken();
         state.armRetransmit();
         if (!forward) state.deadlines.set(Timer.HOLD, state.nowNanos + state.timers.holdNanos());
@@ -95,7 +96,7 @@ final class TokenPassing {
     /** Counts the tokens whose sequence did not change, repeated ones included. */
     private void noteActivity(int seq) {
         if (seq == lastSeqSeen) {
-            if (!state.deadlines.isSet(Timer.MERGE))
+            if (state.isRepresentative() && !state.deadlines.isSet(Timer.MERGE))
                 state.deadlines.set(Timer.MERGE, state.nowNanos + state.timers.mergeNanos());
             state.unchangedTokens++;
         } else {

@@ -62,14 +62,11 @@ public record CpgMcast(GroupName group, int pid, int sourceNode, long sourceConn
         if (size < PAYLOAD_AT) return Parsed.malformed(DropReason.MESSAGE_SIZE);
         int payloadBytes = in.getInt(PAYLOAD_BYTES_AT);
         if (payloadBytes < 0 || payloadBytes > size - PAYLOAD_AT) return Parsed.malformed(DropReason.CPG_LENGTH);
-        return GroupName.decode(in, NAME_AT)
-                .map(name -> {
-                    byte[] payload = new byte[payloadBytes];
-                    in.get(PAYLOAD_AT, payload);
-                    return Parsed.<CpgMessage>ok(new CpgMcast(
-                            name, in.getInt(PID_AT), in.getInt(NODE_AT), in.getLong(CONNECTION_AT), payload));
-                })
-                .orElse(Parsed.malformed(DropReason.CPG_NAME));
+        GroupName name = GroupName.decode(in, NAME_AT).orElse(null);
+        if (name == null) return Parsed.malformed(DropReason.CPG_NAME);
+        byte[] payload = new byte[payloadBytes];
+        in.get(PAYLOAD_AT, payload);
+        return Parsed.ok(new CpgMcast(name, in.getInt(PID_AT), in.getInt(NODE_AT), in.getLong(CONNECTION_AT), payload));
     }
 
     @Override

@@ -25,6 +25,8 @@ public record GroupHeader(List<String> names, int payloadOffset) {
     /** Most groups of an accepted message. Real senders name one. */
     public static final int MAX_GROUPS = 16;
 
+    private static final byte[] FOR_SERVICES = prefix(SERVICES);
+
     public GroupHeader {
         names = List.copyOf(names);
     }
@@ -57,5 +59,13 @@ public record GroupHeader(List<String> names, int payloadOffset) {
                 .putShort((short) name.length())
                 .put(name.getBytes(ISO_8859_1));
         return prefix;
+    }
+
+    /** Returns whether a message is for {@link #SERVICES} alone, from a little-endian sender, as nearly all are. */
+    public static boolean isForServices(ByteBuffer message, boolean littleEndian) {
+        if (!littleEndian || message.remaining() < FOR_SERVICES.length) return false;
+        for (int i = 0; i < FOR_SERVICES.length; i++)
+            if (message.get(message.position() + i) != FOR_SERVICES[i]) return false;
+        return true;
     }
 }

@@ -62,7 +62,7 @@ public record PackedFrame(int fragmented, int continuation, List<ByteBuffer> par
      * @param littleEndian the byte order of the sender of the multicast
      */
     public static Parsed<PackedFrame> decode(ByteBuffer body, boolean littleEndian) {
-        ByteBuffer in = body.slice().order(littleEndian ? LITTLE_ENDIAN : BIG_ENDIAN);
+        ByteBuffer in = body.asReadOnlyBuffer().slice().order(littleEndian ? LITTLE_ENDIAN : BIG_ENDIAN);
         if (in.limit() < HEADER_BYTES) return Parsed.malformed(DropReason.PACK_SHORT);
         int count = Short.toUnsignedInt(in.getShort(COUNT_AT));
         if (count == 0) return Parsed.malformed(DropReason.PACK_EMPTY);
@@ -74,7 +74,7 @@ public record PackedFrame(int fragmented, int continuation, List<ByteBuffer> par
         List<ByteBuffer> parts = new ArrayList<>(count);
         int at = dataAt;
         for (int i = 0; i < count; i++) {
-            parts.add(in.slice(at, partBytes(in, i)).asReadOnlyBuffer());
+            parts.add(in.slice(at, partBytes(in, i)));
             at += partBytes(in, i);
         }
         return Parsed.ok(new PackedFrame(

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.Checkpoint;
@@ -53,6 +54,17 @@ final class ReplicaTables {
     private final PreparedStatement deleteFrom;
     private final PreparedStatement append;
 
+    /** What the tables contain; null before the first change. Most changes only append to the log. */
+    private @Nullable Written written;
+
+    private record Written(UUID store, ViewId epoch, Checkpoint checkpoint, long first, long length) {
+        boolean hasStateOf(LogChange change) {
+            return store.equals(change.store())
+                    && epoch.equals(change.epoch())
+                    && checkpoint.equals(change.checkpoint());
+        }
+    }
+
     ReplicaTables(Connection connection) throws SQLException {
         update = connection.prepareStatement("UPDATE quorate_state SET store = ?, ring = ?, change = ?, position = ?,"
                 + " voters = ?, requests = ?, members = ?, version = ?, digest = ?, max_bytes = ?, max_entries = ?");
@@ -76,8 +88,26 @@ final class ReplicaTables {
         }
     }
 
-    /** Writes the changed state, and {@code tree} as the data that belongs to it. */
+    /** Writes a change; {@code tree} is the data at its checkpoint. Must not be used after a transaction has failed. */
     void write(LogChange change, Tree tree) throws SQLException {
+        if (written == null || !written.hasStateOf(change)) writeState(change, tree);
+        if (written == null || written.first < change.first()) delete(deleteBefore, change.first());
+        if (written == null || written.length >= change.from()) delete(deleteFrom, change.from());
+        long position = change.from();
+        for (LogEntry entry : change.entries()) {
+            append.setLong(1, position++);
+            append.setBytes(2, LogEntryCodec.encode(entry));
+            append.executeUpdate();
+        }
+        written = new Written(change.store(), change.epoch(), change.checkpoint(), change.first(), change.length());
+    }
+
+    private static void delete(PreparedStatement entries, long position) throws SQLException {
+        entries.setLong(1, position);
+        entries.executeUpdate();
+    }
+
+    private void writeState(LogChange change, Tree tree) throws SQLException {
         Checkpoint checkpoint = change.checkpoint();
         update.setString(1, change.store().toString());
         update.setLong(2, change.epoch().ring());
@@ -91,16 +121,6 @@ final class ReplicaTables {
         update.setLong(10, tree.limits().bytes());
         update.setInt(11, tree.limits().entries());
         update.executeUpdate();
-        deleteBefore.setLong(1, change.first());
-        deleteBefore.executeUpdate();
-        deleteFrom.setLong(1, change.from());
-        deleteFrom.executeUpdate();
-        long position = change.from();
-        for (LogEntry entry : change.entries()) {
-            append.setLong(1, position++);
-            append.setBytes(2, LogEntryCodec.encode(entry));
-            append.executeUpdate();
-        }
     }
 
     /**

@@ -20,19 +20,27 @@ import org.sqlite.SQLiteConfig;
 /** A connection to the database of a replica. No other process can open the file meanwhile. */
 final class Session implements AutoCloseable {
     private static final int FORMAT = 1;
+
+    /** Of new files. Each page of a transaction costs two system calls. */
+    private static final int PAGE_BYTES = 8192;
+
     /** SQLite's log of 16 MiB: moving it into the database delays less than one write in 100. */
-    private static final int CHECKPOINT_PAGES = 4096;
+    private static final int CHECKPOINT_PAGES = (16 << 20) / PAGE_BYTES;
+
+    /** Enough for the log entries that a replica keeps. SQLite takes the memory only when it needs it. */
+    private static final int CACHE_KIB = 16 << 10;
 
     private static final int LOCK_TIMEOUT_MILLIS = 10_000;
 
     private final Connection connection;
-    private final Statement statement;
+
     private final TreeTable treeTable;
     private final ReplicaTables replicaTables;
 
     private Session(Connection connection) throws SQLException {
         this.connection = connection;
-        statement = connection.createStatement();
+        // otherwise the driver tries to begin and end a transaction after each statement
+        connection.setAutoCommit(false);
         treeTable = new TreeTable(connection);
         replicaTables = new ReplicaTables(connection);
     }
@@ -95,6 +103,7 @@ final class Session implements AutoCloseable {
                     .equals("wal")) throw new SQLException("the file cannot be written");
             statement.execute("PRAGMA synchronous = FULL");
             statement.execute("PRAGMA wal_autocheckpoint = " + CHECKPOINT_PAGES);
+            statement.execute("PRAGMA cache_size = -" + CACHE_KIB);
         }
     }
 
@@ -111,21 +120,22 @@ final class Session implements AutoCloseable {
     /** Creates the file of a new replica. */
     static void create(Path file) throws IOException {
         Sqlite.create(file, connection -> {
-            TreeTable.create(connection, Tree.EMPTY);
-            ReplicaTables.create(connection, UUID.randomUUID());
             try (Statement statement = connection.createStatement()) {
+                statement.execute("PRAGMA page_size = " + PAGE_BYTES);
                 statement.execute("PRAGMA user_version = " + FORMAT);
             }
+            TreeTable.create(connection, Tree.EMPTY);
+            ReplicaTables.create(connection, UUID.randomUUID());
         });
     }
 
     /** Writes one transaction, which is on disk when this method returns. After an exception, close the session. */
     void write(LogChange change, Tree before, Tree after) throws IOException {
         try {
-            statement.execute("BEGIN");
+
             if (before != after) treeTable.write(before, after);
             replicaTables.write(change, after);
-            statement.execute("COMMIT");
+            connection.commit();
         } catch (SQLException failed) {
             throw new IOException(failed.getMessage(), failed);
         }

@@ -33,11 +33,8 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
      */
     static final long DISK_TIMEOUT_NANOS = 10_000_000_000L;
 
-    /** Applied entries are written with a later transaction, or after this time. */
-    static final long CHECKPOINT_DELAY_NANOS = 1_000_000_000L;
-
-    /** Transactions that follow each other faster only append to the log, which is less than half of the work. */
-    static final long CHECKPOINT_INTERVAL_NANOS = 100_000_000L;
+    /** How often applied entries are written. Transactions in between only append to the log, which is much less work. */
+    static final long CHECKPOINT_INTERVAL_NANOS = 1_000_000_000L;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -203,7 +200,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     private void scheduleWrite(long nowNanos) {
         if (replica.log.hasUnwritten()) writeDeadline = Math.min(writeDeadline, nowNanos);
         else if (replica.log.isCheckpointOld() && writeDeadline == NEVER)
-            writeDeadline = nowNanos + CHECKPOINT_DELAY_NANOS;
+            writeDeadline = nowNanos + CHECKPOINT_INTERVAL_NANOS;
     }
 
     private void write(long nowNanos, Effects<ReplicaEffect> out) {
