@@ -355,10 +355,6 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void onMessage(int from, ByteBuffer message, boolean littleEndian, Effects<NodeEffect> out) {
         if (stopped) return;
-        if (GroupHeader.isForServices(message, littleEndian)) {
-            onServiceMessage(from, message.position(SERVICES_PREFIX.length).slice(), littleEndian, out);
-            return;
-        }
         Parsed<GroupHeader> parsed = GroupHeader.decode(message, littleEndian);
         if (parsed instanceof Parsed.Malformed<GroupHeader> bad) {
             count(bad.reason().counterName());

@@ -44,14 +44,9 @@ public final class ColdStart {
             List<HostProcess> processes = new ArrayList<>();
             for (int host = 1; host <= nodes; host++) processes.add(side.start(cluster, host));
             List<Instant> formed = new ArrayList<>();
-            for (HostProcess each : processes) {
-                Await.until(
-                        LIMIT,
-                        "one ring",
-                        each::tail,
-                        () -> side.inRingOf(nodes, each, start).isPresent());
-                formed.add(side.inRingOf(nodes, each, start).orElseThrow());
-            }
+            for (HostProcess each : processes)
+                formed.add(Await.value(
+                        LIMIT, "one ring", each::tail, () -> side.inRingOf(nodes, each, start), time -> true));
             return (double) Duration.between(start, Collections.max(formed)).toMillis();
         }
     }

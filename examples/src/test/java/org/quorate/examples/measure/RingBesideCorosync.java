@@ -74,13 +74,8 @@ public final class RingBesideCorosync {
     }
 
     private void measure(String side, List<Cell> cells) {
-        try {
-            List<Map<String, Double>> figures = side.equals("corosync") ? daemons(cells) : jvms(side, cells);
-            for (int i = 0; i < cells.size(); i++) results.report(side + ", " + cells.get(i), figures.get(i));
-        } catch (IllegalStateException | AssertionError failed) {
-            if (!side.startsWith("jgroups")) throw failed;
-            System.out.println(new JsonObject().put("what", side).put("failed", failed.toString()));
-        }
+        List<Map<String, Double>> figures = side.equals("corosync") ? daemons(cells) : jvms(side, cells);
+        for (int i = 0; i < cells.size(); i++) results.report(side + ", " + cells.get(i), figures.get(i));
     }
 
     /** Cells that differ in size only are measured one after the other with the same processes. */

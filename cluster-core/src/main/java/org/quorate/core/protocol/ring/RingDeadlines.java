@@ -67,7 +67,7 @@ final class RingDeadlines {
     @Nullable
     Timer takeDue(long nowNanos) {
         int first = first();
-        if (due[first] > nowNanos) return null;
+        if (due[first] == OFF || due[first] > nowNanos) return null;
         due[first] = OFF;
         return TIMERS[first];
     }

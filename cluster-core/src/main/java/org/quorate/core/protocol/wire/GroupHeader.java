@@ -26,6 +26,7 @@ public record GroupHeader(List<String> names, int payloadOffset) {
     public static final int MAX_GROUPS = 16;
 
     private static final byte[] FOR_SERVICES = prefix(SERVICES);
+    private static final Parsed<GroupHeader> USUAL = Parsed.ok(new GroupHeader(List.of(SERVICES), FOR_SERVICES.length));
 
     public GroupHeader {
         names = List.copyOf(names);
@@ -33,6 +34,7 @@ public record GroupHeader(List<String> names, int payloadOffset) {
 
     /** Decodes the group list. */
     public static Parsed<GroupHeader> decode(ByteBuffer message, boolean littleEndian) {
+        if (isForServices(message, littleEndian)) return USUAL;
         ByteBuffer in = message.slice().order(littleEndian ? LITTLE_ENDIAN : BIG_ENDIAN);
         if (in.limit() < 2) return Parsed.malformed(DropReason.PACK_GROUPS);
         int count = Short.toUnsignedInt(in.getShort(0));
@@ -62,7 +64,7 @@ public record GroupHeader(List<String> names, int payloadOffset) {
     }
 
     /** Returns whether a message is for {@link #SERVICES} alone, from a little-endian sender, as nearly all are. */
-    public static boolean isForServices(ByteBuffer message, boolean littleEndian) {
+    private static boolean isForServices(ByteBuffer message, boolean littleEndian) {
         if (!littleEndian || message.remaining() < FOR_SERVICES.length) return false;
         for (int i = 0; i < FOR_SERVICES.length; i++)
             if (message.get(message.position() + i) != FOR_SERVICES[i]) return false;

@@ -33,7 +33,6 @@ final class Session implements AutoCloseable {
     private static final int LOCK_TIMEOUT_MILLIS = 10_000;
 
     private final Connection connection;
-
     private final TreeTable treeTable;
     private final ReplicaTables replicaTables;
 
@@ -132,7 +131,6 @@ final class Session implements AutoCloseable {
     /** Writes one transaction, which is on disk when this method returns. After an exception, close the session. */
     void write(LogChange change, Tree before, Tree after) throws IOException {
         try {
-
             if (before != after) treeTable.write(before, after);
             replicaTables.write(change, after);
             connection.commit();
