@@ -36,8 +36,8 @@ final class ConsoleApi {
         routes.add(new Route(
                 "GET /events",
                 Role.VIEWER,
-                call -> Response.events(
-                        live.subscribe(() -> role(call.request()).isPresent()))));
+                call -> Response.events(live.subscribe(
+                        call.role() == Role.VIEWER, () -> role(call.request()).isPresent()))));
     }
 
     /** Returns the method and path of all operations. */

@@ -21,6 +21,8 @@ import org.quorate.examples.json.JsonObject;
  */
 final class EventStreams {
     static final int MAX_STREAMS = 16;
+    /** Viewers cannot have the last streams, so that they do not lock an administrator out. */
+    static final int RESERVED_STREAMS = 4;
 
     /** A reader is disconnected when it has accepted nothing for this many calls of {@link #tick}. */
     static final int MAX_STALLED_TICKS = 30;
@@ -40,9 +42,9 @@ final class EventStreams {
     }
 
     /** Opens a stream for the calling thread, which lasts while {@code isAllowed}. */
-    synchronized Subscription subscribe(BooleanSupplier isAllowed) {
-        if (open.size() >= MAX_STREAMS)
-            throw new HttpProblem(503, "BUSY", MAX_STREAMS + " browsers already show this console; close one");
+    synchronized Subscription subscribe(boolean isViewer, BooleanSupplier isAllowed) {
+        if (open.size() >= MAX_STREAMS - (isViewer ? RESERVED_STREAMS : 0))
+            throw new HttpProblem(503, "BUSY", open.size() + " browsers already show this console; close one");
         Subscription added = new Subscription(isAllowed);
         added.unsent.addAll(latest.keySet());
         added.unsent.remove("sample"); // a sample proves that the node answers now

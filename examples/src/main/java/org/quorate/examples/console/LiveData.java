@@ -65,8 +65,8 @@ final class LiveData implements AutoCloseable {
         streams.publish(event, data);
     }
 
-    EventStreams.Subscription subscribe(BooleanSupplier isAllowed) {
-        EventStreams.Subscription stream = streams.subscribe(isAllowed);
+    EventStreams.Subscription subscribe(boolean isViewer, BooleanSupplier isAllowed) {
+        EventStreams.Subscription stream = streams.subscribe(isViewer, isAllowed);
         refresh();
         return stream;
     }

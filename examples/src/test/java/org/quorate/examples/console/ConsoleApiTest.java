@@ -187,8 +187,12 @@ class ConsoleApiTest {
         assertThat(admin.send("POST /sessions", "{").status()).isEqualTo(422);
         List<Socket> open = new ArrayList<>();
         try {
+            RawClient viewer = RawClient.loggedIn(console.loginLink(Role.VIEWER));
+            int forViewers = EventStreams.MAX_STREAMS - EventStreams.RESERVED_STREAMS;
             for (int i = 0; i < EventStreams.MAX_STREAMS; i++) {
-                open.add(admin.begin("GET /events", ""));
+                if (i == forViewers)
+                    assertThat(viewer.send("GET /events").status()).isEqualTo(503);
+                open.add((i < forViewers ? viewer : admin).begin("GET /events", ""));
                 assertThat(RawClient.status(open.get(i))).isEqualTo(200);
             }
             for (int i = 0; i < 8; i++) open.add(admin.write("GET / HT"));

@@ -41,7 +41,7 @@ class LiveDataTest {
         try (var source = pipe.source();
                 var sink = pipe.sink()) {
             FutureTask<Void> writer = new FutureTask<>(() -> {
-                try (var stream = streams.subscribe(() -> true)) {
+                try (var stream = streams.subscribe(false, () -> true)) {
                     stream.copyTo(Channels.newOutputStream(sink));
                 }
                 return null;
