@@ -822,7 +822,10 @@ class EmbeddedClusterManagerTest {
         transport.turn();
         get(built.whenClosed());
         assertThat(built.state()).isEqualTo(NodeState.LEFT);
-        assertThat(log).endsWith("all [1]", "closed Optional.empty", "transport closed");
+        // listeners and the release of resources have a thread each
+        assertThat(log)
+                .containsSubsequence("all [1]", "closed Optional.empty")
+                .containsSubsequence("all [1]", "transport closed");
         assertThat(store.closed).isFalse();
         assertThat(reasonOf(built.start())).isEqualTo(Code.CLOSED);
     }

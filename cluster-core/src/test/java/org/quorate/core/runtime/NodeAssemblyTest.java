@@ -83,7 +83,7 @@ class NodeAssemblyTest {
                 .node(NodeConfig.of(1, "n1", "127.0.0.1"))
                 .build();
         NodeSettings settings = NodeSettings.of(config, NodeId.of(1)).quorumProvider(new Provider(service));
-        QuorumHost host = EmbeddedClusterManager.of(settings, Clock.systemUTC()).quorumHost;
+        QuorumHost host = EmbeddedClusterManager.of(settings, Clock.systemUTC()).life.quorumHost;
         return NodeAssembly.quorum(settings, new HeapStateStore(), host, warnings -> {});
     }
 }
