@@ -91,7 +91,7 @@ class SmallWorldsTest {
     private long transitions;
 
     @ParameterizedTest
-    @CsvSource({"1, 4, false", "2, 3, false", "3, 2, false", "4, 1, true"})
+    @CsvSource({"1, 4, false", "2, 3, false", "3, 1, true", "4, 1, true"})
     void atMostOnePartitionIsQuorateAndItsMembersAgree(int count, int length, boolean fromWhole) {
         List<Settings> all = settings(count);
         List<int[]> arrangements = arrangements(count);
@@ -114,7 +114,8 @@ class SmallWorldsTest {
 
     @Test
     @Tag("long")
-    void theSameHoldsForFiveNodes() {
+    void theSameHoldsForMoreStepsAndFiveNodes() {
+        atMostOnePartitionIsQuorateAndItsMembersAgree(3, 2, false);
         atMostOnePartitionIsQuorateAndItsMembersAgree(5, 1, true);
     }
 

@@ -96,6 +96,7 @@ class StoreProcessTest {
             Opened opened = StoreDatabase.open(directory);
             StoreDatabase database = opened.database();
             Tree tree = opened.tree();
+            UUID replica = opened.state().replica();
             int failures = 0;
             for (int i = 1; failures == 0; i++) {
                 TreeCommand put = TreeCommand.of(Transaction.begin().put("value" + i, new byte[50_000]));
@@ -107,7 +108,7 @@ class StoreProcessTest {
             database.close();
             opened = StoreDatabase.open(directory);
             assertThat(failures).isEqualTo(3);
-            assertThat(opened.state().replica()).isEqualTo(opened.state().replica());
+            assertThat(opened.state().replica()).isEqualTo(replica);
             assertThat(opened.tree().digest()).isEqualTo(tree.digest());
         }
 
