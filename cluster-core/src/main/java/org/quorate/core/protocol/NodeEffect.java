@@ -149,7 +149,7 @@ public sealed interface NodeEffect {
     record GroupMessage(String group, GroupMember sender, byte[] payload, long ticket) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.groupMessage(group, sender, payload, ticket);
+            host.groupMessage(this);
         }
     }
 
@@ -339,7 +339,7 @@ public sealed interface NodeEffect {
 
         void groupChanged(String group, GroupChange change);
 
-        void groupMessage(String group, GroupMember sender, byte[] payload, long ticket);
+        void groupMessage(GroupMessage delivered);
 
         void sendFailed(long ticket, ClusterException.Code reason, String why);
 

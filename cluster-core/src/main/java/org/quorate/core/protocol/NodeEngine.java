@@ -397,7 +397,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void perform(SyncEffect effect, Effects<NodeEffect> out) {
         if (effect instanceof SyncEffect.Multicast multicast) {
-            packer.addSync(joined(SYNC_PREFIX, multicast.message().encode()));
+            packer.addSync(SYNC_PREFIX, multicast.message().encode());
             stepRing(new RingInput.FramesWaiting());
         } else if (effect instanceof SyncEffect.Begin begin) {
             for (Service service : services.values()) service.begin(nowNanos, begin, serviceEffects(out));
@@ -445,9 +445,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     private void perform(ServiceEffect effect, Effects<NodeEffect> out) {
         if (stopped) return;
         if (effect instanceof ServiceEffect.Multicast multicast) {
-            byte[] message = joined(SERVICES_PREFIX, multicast.parts());
-            if (inTurn) packer.addSync(message);
-            else packer.add(message);
+            if (inTurn) packer.addSync(SERVICES_PREFIX, multicast.parts());
+            else packer.add(SERVICES_PREFIX, multicast.parts());
             stepRing(new RingInput.FramesWaiting());
         } else if (effect instanceof ServiceEffect.GroupMessage message) {
             out.add(new NodeEffect.GroupMessage(
@@ -482,14 +481,6 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void count(String counter) {
         counters.merge(counter, 1L, Long::sum);
-    }
-
-    private static byte[] joined(byte[] prefix, byte[]... parts) {
-        int bytes = prefix.length;
-        for (byte[] part : parts) bytes += part.length;
-        ByteBuffer whole = ByteBuffer.allocate(bytes).put(prefix);
-        for (byte[] part : parts) whole.put(part);
-        return whole.array();
     }
 
     private static List<NodeId> nodes(List<Integer> ids) {

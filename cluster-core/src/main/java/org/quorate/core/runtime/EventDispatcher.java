@@ -20,13 +20,13 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterListener;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.Registration;
 import org.quorate.ReloadReport;
 import org.quorate.View;
+import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.RingView;
 import org.quorate.core.runtime.Snapshots.QuorumSnapshot;
@@ -462,8 +462,8 @@ final class EventDispatcher implements NodeEvents {
     }
 
     @Override
-    public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-        groups.message(group, sender, payload, ticket);
+    public void groupMessage(NodeEffect.GroupMessage delivered) {
+        groups.message(delivered);
     }
 
     @Override

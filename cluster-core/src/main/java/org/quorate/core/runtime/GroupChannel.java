@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -21,6 +22,7 @@ final class GroupChannel {
 
     private final LoopQueue loopQueue;
     private final CallbackQueue callbacks;
+    private final BooleanSupplier inCallback;
     private final MessageCallbacks messageCallbacks;
     private final InFlightMessages inFlight = new InFlightMessages(this::notifyOfRoom);
     private final PendingRequests<Void> roomWaiters = new PendingRequests<>(PendingRequests.MANY, "room for messages");
@@ -30,6 +32,7 @@ final class GroupChannel {
     GroupChannel(LoopQueue loopQueue, CallbackQueue callbacks, MessageCallbacks messageCallbacks) {
         this.loopQueue = loopQueue;
         this.callbacks = callbacks;
+        this.inCallback = callbacks::inCallback;
         this.messageCallbacks = messageCallbacks;
     }
 
@@ -63,6 +66,11 @@ final class GroupChannel {
     /** Returns a future for the application. A callback completes {@code source}. */
     <T> CompletableFuture<T> future(CompletableFuture<T> source) {
         return callbacks.future(source);
+    }
+
+    /** Returns a future for the application that a callback completes directly. Nothing else may depend on it. */
+    <T> CompletableFuture<T> newFuture() {
+        return new NodeFuture<>(inCallback);
     }
 
     <T> CompletableFuture<T> failed(ClusterException why) {

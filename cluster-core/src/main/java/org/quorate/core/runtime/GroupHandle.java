@@ -100,9 +100,9 @@ final class GroupHandle implements Group {
         if (payload.length > MAX_MESSAGE_BYTES)
             throw new IllegalArgumentException("the message has " + payload.length + " bytes; at most "
                     + MAX_MESSAGE_BYTES + " can be sent at once; split it into several messages");
-        CompletableFuture<Void> delivered = new CompletableFuture<>();
+        CompletableFuture<Void> delivered = channel.newFuture();
         SendResult result = submit(payload.clone(), delivered);
-        return result == SendResult.ACCEPTED ? channel.future(delivered) : channel.failed(failure(result));
+        return result == SendResult.ACCEPTED ? delivered : channel.failed(failure(result));
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.quorate.NodeId;
 import org.quorate.RequestGroup;
 import org.quorate.RequestHandler;
 import org.quorate.SendResult;
+import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.group.GroupService;
 import org.quorate.spi.EventLoop;
@@ -255,11 +256,14 @@ final class LocalGroups {
         channel.postAlways(() -> handle.left().complete(null));
     }
 
-    void message(String group, GroupMember sender, byte[] payload, long ticket) {
+    void message(NodeEffect.GroupMessage delivered) {
+        String group = delivered.group();
+        byte[] payload = delivered.payload();
+        long ticket = delivered.ticket();
         byte[] original = payload; // the first member gets it, the others get copies
         for (GroupHandle handle : byGroup.getOrDefault(group, NONE)) {
             if (!handle.isJoined()) continue;
-            handle.loopListener().message(sender, original == null ? payload.clone() : original);
+            handle.loopListener().message(delivered.sender(), original == null ? payload.clone() : original);
             original = null;
         }
         if (!group.startsWith(INTERNAL)) {

@@ -11,7 +11,6 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
@@ -474,8 +473,8 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     @Override
-    public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-        events.groupMessage(group, sender, payload, ticket);
+    public void groupMessage(NodeEffect.GroupMessage delivered) {
+        events.groupMessage(delivered);
     }
 
     @Override

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.LinkStatus;
 import org.quorate.ReloadReport;
+import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.RingView;
 import org.quorate.spi.QuorumState;
 
@@ -33,7 +33,7 @@ interface NodeEvents {
 
     void groupChanged(String group, GroupChange change);
 
-    void groupMessage(String group, GroupMember sender, byte[] payload, long ticket);
+    void groupMessage(NodeEffect.GroupMessage delivered);
 
     void sendFailed(long ticket, ClusterException.Code reason, String why);
 

@@ -2,6 +2,7 @@ package org.quorate.core.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -20,23 +21,25 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
     private static final long TIMEOUT_MILLIS = 5000;
 
     private final BooleanSupplier inCallback;
-    private final BooleanSupplier isAnswered;
+    /** Done when the node has replied. */
+    private final Future<?> answer;
 
     /**
-     * Creates an incomplete future; {@code inCallback} returns whether the calling thread runs a callback of the node.
+     * Creates a future that the node completes itself; {@code inCallback} returns whether the calling thread runs a callback of the node.
      */
     public NodeFuture(BooleanSupplier inCallback) {
-        this(inCallback, () -> false);
+        this.inCallback = inCallback;
+        this.answer = this;
     }
 
-    private NodeFuture(BooleanSupplier inCallback, BooleanSupplier isAnswered) {
+    private NodeFuture(BooleanSupplier inCallback, Future<?> answer) {
         this.inCallback = inCallback;
-        this.isAnswered = isAnswered;
+        this.answer = answer;
     }
 
     /** Returns a future that completes like {@code source}. */
     public static <T> NodeFuture<T> of(CompletableFuture<T> source, BooleanSupplier inCallback) {
-        NodeFuture<T> future = new NodeFuture<>(inCallback, source::isDone);
+        NodeFuture<T> future = new NodeFuture<>(inCallback, source);
         source.whenComplete((value, failure) -> {
             if (failure == null) future.complete(value);
             else future.completeExceptionally(failure);
@@ -46,7 +49,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new NodeFuture<>(inCallback, isAnswered);
+        return new NodeFuture<>(inCallback, answer);
     }
 
     @Override
@@ -57,7 +60,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        if (!isAnswered.getAsBoolean()) checkThread();
+        if (!answer.isDone()) checkThread();
         return super.get(timeout, unit);
     }
 
@@ -68,7 +71,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
     }
 
     private void checkThread() {
-        if (isDone() || !inCallback.getAsBoolean() || (isAnswered.getAsBoolean() && isDoneSoon())) return;
+        if (isDone() || !inCallback.getAsBoolean() || (answer.isDone() && isDoneSoon())) return;
         throw new IllegalStateException("a callback cannot wait for its own node, because a later callback completes"
                 + " this future; continue with thenAccept or thenCompose, or wait on another thread");
     }

@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.spi.QuorumState;
@@ -29,7 +28,7 @@ abstract class BareHost implements NodeEffect.Host {
     public void groupChanged(String group, GroupChange change) {}
 
     @Override
-    public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {}
+    public void groupMessage(NodeEffect.GroupMessage delivered) {}
 
     @Override
     public void sendFailed(long ticket, ClusterException.Code reason, String why) {

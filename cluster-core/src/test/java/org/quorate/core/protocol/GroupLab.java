@@ -194,8 +194,8 @@ final class GroupLab {
         }
 
         @Override
-        public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-            ears.message(group, sender, payload, ticket);
+        public void groupMessage(NodeEffect.GroupMessage delivered) {
+            ears.message(delivered.group(), delivered.sender(), delivered.payload(), delivered.ticket());
         }
 
         @Override

@@ -17,7 +17,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.ClusterConfig;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.protocol.ring.RingNumbers;
@@ -470,8 +469,8 @@ class NodeEngineTest {
         }
 
         @Override
-        public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-            messages.add(new String(payload, StandardCharsets.US_ASCII));
+        public void groupMessage(NodeEffect.GroupMessage delivered) {
+            messages.add(new String(delivered.payload(), StandardCharsets.US_ASCII));
         }
 
         @Override

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException.Code;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
@@ -299,8 +298,8 @@ final class ReloadLab {
         }
 
         @Override
-        public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-            messages.add(new String(payload, StandardCharsets.US_ASCII));
+        public void groupMessage(NodeEffect.GroupMessage delivered) {
+            messages.add(new String(delivered.payload(), StandardCharsets.US_ASCII));
         }
 
         @Override

@@ -39,7 +39,7 @@ final class ReplicaGroupChecker implements Programs {
     /** What was received in a view before the end of the order. */
     private static final class Log {
         final List<Long> messages = new ArrayList<>();
-        /** Number of messages and next view of members that went on within the ring. */
+
         /** The next view within the ring, for members that went on to it. */
         @Nullable
         ViewKey next;

@@ -473,18 +473,18 @@ final class SimulatedNode implements NodeEffect.Host {
     }
 
     @Override
-    public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-        if (group.equals(StoreGroup.NAME)) {
-            if (storeGroup != null) storeGroup.message(sender, payload);
-            if (storeMember != null) storeMember.close(ticket);
+    public void groupMessage(NodeEffect.GroupMessage delivered) {
+        if (delivered.group().equals(StoreGroup.NAME)) {
+            if (storeGroup != null) storeGroup.message(delivered.sender(), delivered.payload());
+            if (storeMember != null) storeMember.close(delivered.ticket());
             return;
         }
         trace(
                 "delivers",
-                payload.length < MessageId.LEAST_BYTES
-                        ? -payload.length
-                        : ByteBuffer.wrap(payload).getLong(8));
-        observer.delivered(id(), group, sender, payload, ticket);
+                delivered.payload().length < MessageId.LEAST_BYTES
+                        ? -delivered.payload().length
+                        : ByteBuffer.wrap(delivered.payload()).getLong(8));
+        observer.delivered(id(), delivered.group(), delivered.sender(), delivered.payload(), delivered.ticket());
     }
 
     @Override

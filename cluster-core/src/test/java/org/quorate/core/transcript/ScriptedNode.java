@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException.Code;
 import org.quorate.GroupChange;
-import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
@@ -148,8 +147,11 @@ final class ScriptedNode implements NodeEffect.Host {
     }
 
     @Override
-    public void groupMessage(String group, GroupMember sender, byte[] payload, long ticket) {
-        cluster.note(id, "hears \"" + new String(payload, StandardCharsets.UTF_8) + "\" of node " + sender.node());
+    public void groupMessage(NodeEffect.GroupMessage delivered) {
+        cluster.note(
+                id,
+                "hears \"" + new String(delivered.payload(), StandardCharsets.UTF_8) + "\" of node "
+                        + delivered.sender().node());
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import org.quorate.core.protocol.ring.FrameSource;
 import org.quorate.core.protocol.wire.GroupHeader;
+import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.PackedFrame;
 
 /**
@@ -54,14 +55,14 @@ public final class Packer implements FrameSource {
         return applicationLane.waitingBytes;
     }
 
-    /** Adds a message of the application. It waits while a membership synchronises. The array is not copied. */
-    public void add(byte[] message) {
-        applicationLane.add(message);
+    /** Adds a message of the application, joined from these arrays. It waits while a membership synchronises. */
+    public void add(byte[] start, byte[]... rest) {
+        applicationLane.add(start, rest);
     }
 
-    /** Adds a message of the synchronisation. The array is not copied. */
-    public void addSync(byte[] message) {
-        syncLane.add(message);
+    /** Adds a message of the synchronisation, joined from these arrays. */
+    public void addSync(byte[] start, byte[]... rest) {
+        syncLane.add(start, rest);
     }
 
     /** Sends a message again from its first frame if the old membership ended in the middle of it. */
@@ -97,26 +98,49 @@ public final class Packer implements FrameSource {
 
         private final Deque<Closed> closed = new ArrayDeque<>();
         private final List<ByteBuffer> open = new ArrayList<>();
+        /** Holds the parts of the open frame. Reused, so that it stays in the processor's cache. */
+        private ByteBuffer staging = ByteBuffer.allocate(0);
+
         private int openBytes = FRAME_HEADER_BYTES;
         private long waitingBytes;
         /** The frames already sent of a message whose last piece is still waiting. */
         private final Deque<Closed> sentPieces = new ArrayDeque<>();
 
         /** A complete frame; {@code unfinished} if its last message continues in the next one. */
-        private record Closed(byte[] bytes, boolean unfinished) {}
-
-        void add(byte[] message) {
-            if (message.length > MAX_MESSAGE_BYTES)
-                throw new IllegalArgumentException(
-                        "message of " + message.length + " bytes, at most " + MAX_MESSAGE_BYTES);
-            waitingBytes += message.length;
-            if (openBytes + LENGTH_BYTES + message.length > MAX_FRAME_BYTES) close();
-            if (message.length <= MAX_PART_BYTES) {
-                open.add(ByteBuffer.wrap(message));
-                openBytes += LENGTH_BYTES + message.length;
-            } else {
-                split(message);
+        private record Closed(byte[] packet, boolean unfinished) {
+            int bytes() {
+                return packet.length - Mcast.HEADER_BYTES;
             }
+
+            /** The ring keeps a packet that it has sent, so it must not get another header. */
+            Closed copy() {
+                return new Closed(packet.clone(), unfinished);
+            }
+        }
+
+        void add(byte[] start, byte[][] rest) {
+            int bytes = start.length;
+            for (byte[] each : rest) bytes += each.length;
+            if (bytes > MAX_MESSAGE_BYTES)
+                throw new IllegalArgumentException("message of " + bytes + " bytes, at most " + MAX_MESSAGE_BYTES);
+            waitingBytes += bytes;
+            if (openBytes + LENGTH_BYTES + bytes > MAX_FRAME_BYTES) close();
+            ByteBuffer message = bytes <= MAX_PART_BYTES ? stage(bytes) : ByteBuffer.allocate(bytes);
+            message.put(start);
+            for (byte[] each : rest) message.put(each);
+            if (bytes <= MAX_PART_BYTES) {
+                open.add(message.flip());
+                openBytes += LENGTH_BYTES + bytes;
+            } else {
+                split(message.array());
+            }
+        }
+
+        /** Returns room for the next part. If the buffer has to grow, earlier parts stay in the old one. */
+        private ByteBuffer stage(int bytes) {
+            int end = openBytes + bytes;
+            if (staging.capacity() < end) staging = ByteBuffer.allocate(Math.min(2 * end, MAX_FRAME_BYTES));
+            return staging.slice(openBytes, bytes);
         }
 
         private void split(byte[] message) {
@@ -149,22 +173,23 @@ public final class Packer implements FrameSource {
             Closed frame = closed.remove();
             if (frame.unfinished()) sentPieces.add(frame);
             else sentPieces.clear();
-            waitingBytes = size() == 0 ? 0 : Math.max(0, waitingBytes - frame.bytes().length);
-            return frame.bytes();
+            waitingBytes = size() == 0 ? 0 : Math.max(0, waitingBytes - frame.bytes());
+            return frame.packet();
         }
 
         void restartSplitMessage() {
             if (sentPieces.isEmpty()) return;
             while (!sentPieces.isEmpty()) {
                 Closed again = sentPieces.removeLast();
-                waitingBytes += again.bytes().length;
-                closed.addFirst(again);
+                waitingBytes += again.bytes();
+                closed.addFirst(again.copy());
             }
-            closed.addFirst(FORGET);
+            closed.addFirst(FORGET.copy());
         }
 
         private static Closed frame(int fragmented, int continuation, List<ByteBuffer> parts) {
-            return new Closed(new PackedFrame(fragmented, continuation, parts).encode(), fragmented != 0);
+            return new Closed(
+                    new PackedFrame(fragmented, continuation, parts).encode(Mcast.HEADER_BYTES), fragmented != 0);
         }
 
         /** Discards everything but the rest of a message that was sent in part. */
@@ -181,7 +206,7 @@ public final class Packer implements FrameSource {
             open.clear();
             openBytes = FRAME_HEADER_BYTES;
             waitingBytes = 0;
-            for (Closed frame : rest) waitingBytes += frame.bytes().length;
+            for (Closed frame : rest) waitingBytes += frame.bytes();
         }
     }
 }

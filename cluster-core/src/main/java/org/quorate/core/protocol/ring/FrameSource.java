@@ -9,8 +9,8 @@ public interface FrameSource {
     int size(boolean syncing);
 
     /**
-     * Removes and returns the next frame that may be sent now: the body of an ordinary multicast, 1 to 65446 bytes.
-     * Call it only if {@link #size} is not 0.
+     * Removes and returns the next frame that may be sent now: an ordinary multicast with a body of 1 to 65446 bytes,
+     * whose header the caller fills in. Call it only if {@link #size} is not 0.
      */
     byte[] poll(boolean syncing);
 }

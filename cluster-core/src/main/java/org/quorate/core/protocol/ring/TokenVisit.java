@@ -249,18 +249,14 @@ final class TokenVisit {
             int tokenSeq, int allowed, RingId ringId, boolean recovering, boolean syncing, Effects<RingEffect> out) {
         int sent = 0;
         while (Integer.compareUnsigned(sent, allowed) < 0) {
-            byte[] body;
-            if (recovering) {
-                body = recoveryQueue.poll();
-                if (body == null) break;
-            } else {
-                if (frames.size(syncing) == 0) break;
-                body = frames.poll(syncing);
-            }
+            if (recovering ? recoveryQueue.isEmpty() : frames.size(syncing) == 0) break;
             sent++;
             int kind = recovering ? Mcast.ENCAPSULATED : Mcast.ORDINARY;
             int seq = tokenSeq + sent;
-            byte[] packet = Mcast.encode(self, kind, seq, sentMessages++, ringId, 0, body);
+            byte[] packet = recovering
+                    ? Mcast.encode(self, kind, seq, sentMessages, ringId, 0, recoveryQueue.remove())
+                    : Mcast.encodeHeader(self, kind, seq, sentMessages, ringId, 0, frames.poll(syncing));
+            sentMessages++;
             Mcast message = new Mcast(packet, self, kind, self, seq, ringId, true);
             order.store(message);
             lastOwnSeq = seq;

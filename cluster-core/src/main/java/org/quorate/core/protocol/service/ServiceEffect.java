@@ -41,14 +41,14 @@ public sealed interface ServiceEffect {
     /** Logs a change of state. */
     record Note(boolean warning, String text) implements ServiceEffect {}
 
+    /** The effects of a reload of the configuration. */
+    sealed interface ReloadEffect extends ServiceEffect {}
+
     /**
      * Reads the configuration and the key again. The node sends nothing until they are read, or that takes too long.
      *
      * @param number returned with the answer
      */
-    /** The effects of a reload of the configuration. */
-    sealed interface ReloadEffect extends ServiceEffect {}
-
     record ReadConfiguration(long number) implements ReloadEffect {}
 
     /** Makes the transport also accept frames under the new key. */

@@ -73,10 +73,17 @@ public record Mcast(
         int limit = encapsulated == ORDINARY ? HEADER_BYTES + MAX_ORDINARY_BODY_BYTES : RingLayout.MAX_PACKET_BYTES;
         if (bytes > limit) throw new IllegalArgumentException("mcast of " + bytes + " bytes, at most " + limit);
         byte[] packet = new byte[bytes];
+        System.arraycopy(body, 0, packet, HEADER_BYTES, body.length);
+        return encodeHeader(nodeId, encapsulated, seq, thisSeqno, ringId, guarantee, packet);
+    }
+
+    /** The same for a packet that has its body already: fills its first {@link #HEADER_BYTES} and returns it. */
+    public static byte[] encodeHeader(
+            int nodeId, int encapsulated, int seq, int thisSeqno, RingId ringId, int guarantee, byte[] packet) {
         ByteBuffer out = RingLayout.start(packet, RingLayout.TYPE_MCAST, encapsulated, nodeId, 0);
         out.putInt(nodeId).putInt(seq).putInt(thisSeqno);
         RingLayout.putRingId(out, ringId);
-        out.putInt(0).putInt(guarantee).put(body);
+        out.putInt(0).putInt(guarantee);
         return packet;
     }
 

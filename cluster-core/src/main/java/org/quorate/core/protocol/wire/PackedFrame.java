@@ -94,10 +94,15 @@ public record PackedFrame(int fragmented, int continuation, List<ByteBuffer> par
      * @throws IllegalArgumentException if it is longer than {@link #MAX_BYTES}
      */
     public byte[] encode() {
+        return encode(0);
+    }
+
+    /** Encodes this frame behind {@code headroom} unused bytes. */
+    public byte[] encode(int headroom) {
         int bytes = bytes();
         if (bytes > MAX_BYTES) throw new IllegalArgumentException("frame of " + bytes + " bytes");
-        byte[] frame = new byte[bytes];
-        ByteBuffer out = ByteBuffer.wrap(frame).order(LITTLE_ENDIAN);
+        byte[] frame = new byte[headroom + bytes];
+        ByteBuffer out = ByteBuffer.wrap(frame, headroom, bytes).order(LITTLE_ENDIAN);
         out.putInt(0).put((byte) fragmented).put((byte) continuation).putShort((short) parts.size());
         for (ByteBuffer part : parts) out.putShort((short) part.remaining());
         for (ByteBuffer part : parts) out.put(part.duplicate());

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.PackedFrame;
 import org.quorate.core.protocol.wire.Parsed;
 
@@ -32,7 +36,7 @@ class PackerTest {
         packer.add(new byte[60_000]);
         packer.add(new byte[10_000]);
         assertThat(packer.size(false)).isEqualTo(2);
-        assertThat(packer.poll(false).length).isEqualTo(60_000 + 10);
+        assertThat(packer.poll(false).length).isEqualTo(Mcast.HEADER_BYTES + 60_000 + 10);
     }
 
     @Test
@@ -168,7 +172,21 @@ class PackerTest {
         assertThat(unpacker.skippedFrames()).isZero();
     }
 
+    @Test
+    void noPacketIsHandedOutTwice() {
+        Set<byte[]> packets = Collections.newSetFromMap(new IdentityHashMap<>());
+        packer.add(new byte[150_000]);
+        for (int ring = 0; ring < 3; ring++) {
+            packets.add(packer.poll(false));
+            packets.add(packer.poll(false));
+            packer.restartSplitMessage();
+        }
+        assertThat(packets).hasSize(6);
+    }
+
     static PackedFrame decode(byte[] frame) {
-        return ((Parsed.Ok<PackedFrame>) PackedFrame.decode(ByteBuffer.wrap(frame), true)).value();
+        return ((Parsed.Ok<PackedFrame>)
+                        PackedFrame.decode(ByteBuffer.wrap(frame).position(Mcast.HEADER_BYTES), true))
+                .value();
     }
 }

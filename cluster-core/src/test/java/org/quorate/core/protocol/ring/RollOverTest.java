@@ -2,6 +2,7 @@ package org.quorate.core.protocol.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,6 +15,7 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.RingMessage;
 import org.quorate.core.protocol.wire.Token;
@@ -31,7 +33,10 @@ class RollOverTest {
 
         @Override
         public byte[] poll(boolean syncing) {
-            return waiting.remove();
+            byte[] body = waiting.remove();
+            return ByteBuffer.allocate(Mcast.HEADER_BYTES + body.length)
+                    .put(Mcast.HEADER_BYTES, body)
+                    .array();
         }
     };
     private final Deque<RingMessage> loopback = new ArrayDeque<>();
