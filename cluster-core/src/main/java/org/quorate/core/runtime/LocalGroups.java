@@ -260,11 +260,13 @@ final class LocalGroups {
         String group = delivered.group();
         byte[] payload = delivered.payload();
         long ticket = delivered.ticket();
-        byte[] original = payload; // the first member gets it, the others get copies
-        for (GroupHandle handle : byGroup.getOrDefault(group, NONE)) {
-            if (!handle.isJoined()) continue;
-            handle.loopListener().message(delivered.sender(), original == null ? payload.clone() : original);
-            original = null;
+        GroupHandle[] members = byGroup.getOrDefault(group, NONE);
+        for (int i = 0; i < members.length; i++) {
+            // the original goes out last, because its receiver may change it at once
+            if (members[i].isJoined())
+                members[i]
+                        .loopListener()
+                        .message(delivered.sender(), i == members.length - 1 ? payload : payload.clone());
         }
         if (!group.startsWith(INTERNAL)) {
             received.add(payload.length);

@@ -1,5 +1,6 @@
 /**
  * Runs a node: {@link org.quorate.core.runtime.EmbeddedClusterManager} is the object that an application holds,
+ * {@link org.quorate.core.runtime.NodeLifecycle} opens and releases its resources,
  * {@link org.quorate.core.runtime.NodeDriver} runs the protocol engine on the transport's event loop, and
  * {@link org.quorate.core.runtime.CallbackQueue} delivers callbacks in order.
  */

@@ -677,6 +677,27 @@ class EmbeddedClusterManagerTest {
     }
 
     @Test
+    void aMemberThatChangesItsPayloadAtOnceHarmsNoOther() {
+        EmbeddedClusterManager built = member();
+        List<Byte> heard = new ArrayList<>();
+        GroupListener clearing = message -> {
+            heard.add(message.payload()[0]);
+            message.payload()[0] = 0;
+        };
+        List<GroupMember> both = List.of(
+                built.joinGroup("g", clearing).self(),
+                built.joinGroup("g", clearing).self());
+        transport.turn();
+        // so many that callbacks run during the step
+        NodeEffect[] effects = new NodeEffect[1 + CallbackQueue.MAX_DEFERRED];
+        Arrays.setAll(effects, i -> message(OTHER, 7, -1));
+        effects[0] = new NodeEffect.GroupChanged("g", new GroupChange(both, both, List.of(), GroupChange.Reason.JOIN));
+        engine.answer(effects);
+        packet();
+        assertThat(heard).hasSize(2 * CallbackQueue.MAX_DEFERRED).containsOnly((byte) 7);
+    }
+
+    @Test
     void whatIsUnderWayWhenAMemberIsGoneFails() {
         EmbeddedClusterManager built = member();
         Group group = joined(built);
