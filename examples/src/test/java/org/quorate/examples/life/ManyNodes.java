@@ -94,11 +94,20 @@ final class ManyNodes {
         }
         System.gc();
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / 1024;
-        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-            System.out.printf(
-                    "%-24s %8d %12d %9d %8d%n",
-                    when, ManagementFactory.getThreadMXBean().getThreadCount(), descriptors.count(), heap, left());
+        System.out.printf(
+                "%-24s %8d %12d %9d %8d%n",
+                when, ManagementFactory.getThreadMXBean().getThreadCount(), descriptors(), heap, left());
+    }
+
+    /** The least of several counts, because the JVM opens files of its own for a moment. */
+    private static long descriptors() throws IOException {
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 200; i++) {
+            try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+                least = Math.min(least, open.count());
+            }
         }
+        return least;
     }
 
     private static long left() {
