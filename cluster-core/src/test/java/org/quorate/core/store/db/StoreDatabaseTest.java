@@ -128,8 +128,8 @@ class StoreDatabaseTest {
         int replaced = 0;
         for (int i = 0; i < 20; i++) {
             byte[] damaged = whole.clone();
-            for (int at = random.nextInt(damaged.length), rest = 100; rest > 0 && at < damaged.length; rest--, at++)
-                damaged[at] = (byte) random.nextInt();
+            int from = i == 0 ? 0 : random.nextInt(damaged.length); // most bytes are unused, but the header is not
+            for (int at = from; at < Math.min(from + 100, damaged.length); at++) damaged[at] = (byte) random.nextInt();
             Files.write(file(), damaged);
             Opened opened;
             try {
