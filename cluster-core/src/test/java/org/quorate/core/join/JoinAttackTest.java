@@ -53,6 +53,7 @@ import org.quorate.core.join.wire.JoinRefusal;
 import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.system.OwnThread;
 
 /** Whoever attacks a join port gets one clear refusal, and neither side is harmed. */
 class JoinAttackTest extends JoinFixture {
@@ -422,7 +423,10 @@ class JoinAttackTest extends JoinFixture {
                 member,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 JoinWorld.LIMITS,
-                task -> new ScarceThread(task, scarce));
+                task -> { // not in Thread.start, which the pools of newer JDKs do not call
+                    if (scarce.get()) throw new OutOfMemoryError("unable to create native thread");
+                    return OwnThread.newThread("join-test", task);
+                });
         scarce.set(true);
         for (int i = 0; i < 3; i++)
             try (Socket unlucky = connect()) {
@@ -430,23 +434,6 @@ class JoinAttackTest extends JoinFixture {
             }
         scarce.set(false);
         assertAnHonestOneJoins();
-    }
-
-    /** One that cannot be started while there are none to be had. */
-    private static final class ScarceThread extends Thread {
-        private final AtomicBoolean scarce;
-
-        ScarceThread(Runnable task, AtomicBoolean scarce) {
-            super(task, "join-test");
-            this.scarce = scarce;
-            setDaemon(true);
-        }
-
-        @Override
-        public synchronized void start() {
-            if (scarce.get()) throw new OutOfMemoryError("unable to create native thread");
-            super.start();
-        }
     }
 
     @Test
