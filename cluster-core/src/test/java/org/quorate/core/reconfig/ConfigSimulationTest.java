@@ -29,7 +29,7 @@ import org.quorate.core.reconfig.SimulatedConfigs.Sabotage;
  */
 @Timeout(3600)
 class ConfigSimulationTest {
-    private static final int SEEDS = 4;
+    private static final int SEEDS = 8;
     private static final List<String> NAMES = List.of("apple", "pear", "plum");
 
     @TempDir(factory = MemoryFolders.class)

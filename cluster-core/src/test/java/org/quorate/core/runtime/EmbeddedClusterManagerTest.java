@@ -844,9 +844,9 @@ class EmbeddedClusterManagerTest {
         get(built.whenClosed());
         assertThat(built.state()).isEqualTo(NodeState.LEFT);
         // listeners and the release of resources have a thread each
-        assertThat(log)
-                .containsSubsequence("all [1]", "closed Optional.empty")
-                .containsSubsequence("all [1]", "transport closed");
+        assertThat(log.subList(log.size() - 3, log.size()))
+                .startsWith("all [1]")
+                .contains("closed Optional.empty", "transport closed");
         assertThat(store.closed).isFalse();
         assertThat(reasonOf(built.start())).isEqualTo(Code.CLOSED);
     }

@@ -114,8 +114,13 @@ class SmallWorldsTest {
 
     @Test
     @Tag("long")
-    void theSameHoldsForMoreStepsAndFiveNodes() {
+    void theSameHoldsForMoreSteps() {
         atMostOnePartitionIsQuorateAndItsMembersAgree(3, 2, false);
+    }
+
+    @Test
+    @Tag("long")
+    void theSameHoldsForFiveNodes() {
         atMostOnePartitionIsQuorateAndItsMembersAgree(5, 1, true);
     }
 
