@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException.Code;
+import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.core.config.RingTimers;
@@ -110,7 +111,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
                 .filter(n -> n.addresses().containsKey(0))
                 .count();
         RingTimers timers = RingTimers.of(config.totem(), Math.max(1, nodes));
-        this.ring = new RingEngine(self, config.totem(), timers, packer, random, numbers);
+        List<NodeId> listed = config.nodes().stream().map(NodeConfig::id).toList();
+        this.ring = new RingEngine(self, config.totem(), timers, listed, packer, random, numbers);
         this.groups = new GroupService(self.value(), processId, maxPartialBytes);
         this.quorum = new QuorumService(quorumEngine);
         this.reloads = new Reloads(self.value(), config);

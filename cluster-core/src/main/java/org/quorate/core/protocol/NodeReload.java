@@ -1,7 +1,9 @@
 package org.quorate.core.protocol;
 
+import java.util.List;
 import java.util.Map;
 import org.quorate.ClusterConfig;
+import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.core.config.ConfigDifference;
@@ -98,8 +100,9 @@ final class NodeReload {
     private void apply(
             long now, ConfigDifference difference, Effects<NodeEffect> out, Effects<ServiceEffect> services) {
         timers = difference.timers();
-        ring.step(now, new RingInput.Reconfigured(difference.inForce().totem(), timers), ringEffects);
         ClusterConfig inForce = difference.inForce();
+        List<NodeId> listed = inForce.nodes().stream().map(NodeConfig::id).toList();
+        ring.step(now, new RingInput.Reconfigured(inForce.totem(), timers, listed), ringEffects);
         configVersion.changed(inForce.configVersion(), services);
         if (difference.quorum()) {
             QuorumSettings settings = new QuorumSettings(self, inForce.nodes(), inForce.quorumOptions(), Map.of());

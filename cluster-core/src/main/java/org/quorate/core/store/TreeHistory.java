@@ -1,9 +1,9 @@
 package org.quorate.core.store;
 
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.quorate.core.store.tree.Tree;
 
 /**
@@ -18,10 +18,13 @@ final class TreeHistory {
 
     private record Version(Tree tree, long commandBytes) {}
 
-    private final int maxVersions;
     private final long maxBytes;
     private final ReentrantLock lock = new ReentrantLock();
-    private final TreeMap<Long, Version> versions = new TreeMap<>(); // guarded by lock
+    /** A ring buffer with {@link #count} versions, ascending from {@link #oldest}. Guarded by lock, like those two. */
+    private final @Nullable Version[] versions;
+
+    private int oldest;
+    private int count;
     private long bytes; // guarded by lock
     private volatile Tree newest; // changed under lock
 
@@ -31,10 +34,10 @@ final class TreeHistory {
     }
 
     TreeHistory(Tree first, int maxVersions, long maxBytes) {
-        this.maxVersions = maxVersions;
         this.maxBytes = maxBytes;
         this.newest = first;
-        versions.put(first.version(), new Version(first, 0));
+        versions = new Version[maxVersions];
+        versions[count++] = new Version(first, 0);
     }
 
     /** Returns the newest version. */
@@ -46,24 +49,28 @@ final class TreeHistory {
     void add(Tree next, long commandBytes) {
         lock.lock();
         try {
-            versions.put(next.version(), new Version(next, commandBytes));
             bytes += commandBytes;
-            while (versions.size() > 1 && (versions.size() > maxVersions || bytes > maxBytes))
-                bytes -= versions.pollFirstEntry().getValue().commandBytes;
+            while (count == versions.length || (count > 0 && bytes > maxBytes)) removeOldest();
+            versions[(oldest + count++) % versions.length] = new Version(next, commandBytes);
             newest = next;
         } finally {
             lock.unlock();
         }
     }
 
+    private void removeOldest() {
+        bytes -= get(0).commandBytes;
+        versions[oldest] = null;
+        oldest = (oldest + 1) % versions.length;
+        count--;
+    }
+
     /** Forgets all versions and begins again with {@code first}, which was not made from them. */
     void restart(Tree first) {
         lock.lock();
         try {
-            versions.clear();
-            bytes = 0;
-            versions.put(first.version(), new Version(first, 0));
-            newest = first;
+            while (count > 0) removeOldest();
+            add(first, 0);
         } finally {
             lock.unlock();
         }
@@ -73,7 +80,8 @@ final class TreeHistory {
     Optional<Tree> at(long version) {
         lock.lock();
         try {
-            return Optional.ofNullable(versions.get(version)).map(Version::tree);
+            int index = find(version);
+            return index < 0 ? Optional.empty() : Optional.of(get(index).tree);
         } finally {
             lock.unlock();
         }
@@ -83,12 +91,27 @@ final class TreeHistory {
     Optional<Tree> after(Tree tree) {
         lock.lock();
         try {
-            Version known = versions.get(tree.version());
-            if (known == null || known.tree != tree) return Optional.empty();
-            Map.Entry<Long, Version> next = versions.higherEntry(tree.version());
-            return next == null ? Optional.empty() : Optional.of(next.getValue().tree);
+            int index = find(tree.version());
+            boolean isKnown = index >= 0 && index + 1 < count && get(index).tree == tree;
+            return isKnown ? Optional.of(get(index + 1).tree) : Optional.empty();
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the index of a version, or -1. */
+    private int find(long version) {
+        for (int low = 0, high = count - 1; low <= high; ) {
+            int middle = (low + high) >>> 1;
+            long found = get(middle).tree.version();
+            if (found == version) return middle;
+            if (found < version) low = middle + 1;
+            else high = middle - 1;
+        }
+        return -1;
+    }
+
+    private Version get(int index) {
+        return Objects.requireNonNull(versions[(oldest + index) % versions.length]);
     }
 }

@@ -15,6 +15,7 @@ import org.quorate.LinkStatus.MtuSource;
 import org.quorate.LinkStatus.State;
 import org.quorate.LinkStatus.Traffic;
 import org.quorate.NodeId;
+import org.quorate.engine.Effects;
 import org.quorate.knet.link.LinkMessages.Facts;
 import org.quorate.knet.wire.DropReason;
 import org.quorate.knet.wire.KnetFrame.PingFrame;
@@ -83,6 +84,7 @@ final class Link implements LinkEffect.Host {
     private final FrameSizes sizes;
     private final PathMtu search;
     private final ArrayDeque<LinkEffect> effects = new ArrayDeque<>();
+    private final Effects<LinkEffect> toEffects = effects::add;
     private final OwnSockets ownSockets;
     private final LinkHealth health;
     private final InetSocketAddress localAddress;
@@ -158,7 +160,7 @@ final class Link implements LinkEffect.Host {
 
     void monitor(long nowNanos, LinkMonitor.Input input) {
         now = nowNanos;
-        monitor.step(nowNanos, input, effects::add);
+        monitor.step(nowNanos, input, toEffects);
         perform();
     }
 
@@ -199,7 +201,7 @@ final class Link implements LinkEffect.Host {
 
     void search(long nowNanos, PathMtu.Input input) {
         now = nowNanos;
-        search.step(nowNanos, input, effects::add);
+        search.step(nowNanos, input, toEffects);
         perform();
     }
 
@@ -300,9 +302,9 @@ final class Link implements LinkEffect.Host {
             }
             long late = nowNanos - monitor.deadlineNanos();
             if (late > LinkMonitor.TICK_NANOS) health.paused(late);
-            monitor.tick(nowNanos, effects::add);
+            monitor.tick(nowNanos, toEffects);
         }
-        if (nowNanos >= search.deadlineNanos()) search.tick(nowNanos, effects::add);
+        if (nowNanos >= search.deadlineNanos()) search.tick(nowNanos, toEffects);
         perform();
         if (judge()) owner.diagnosed(this);
     }
@@ -344,7 +346,7 @@ final class Link implements LinkEffect.Host {
         sinceNanos = now;
         dataBytes = assumedDataBytes();
         mtuSource = assumedSource();
-        if (manualMtu == 0) search.step(now, up ? new PathMtu.Start() : new PathMtu.Stop(), effects::add);
+        if (manualMtu == 0) search.step(now, up ? new PathMtu.Start() : new PathMtu.Stop(), toEffects);
         boolean diagnosed = judge();
         owner.upChanged(this);
         if (diagnosed) owner.diagnosed(this);

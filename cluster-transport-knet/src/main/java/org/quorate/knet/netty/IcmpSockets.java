@@ -46,7 +46,18 @@ final class IcmpSockets {
         void unreachable(InetAddress own, InetSocketAddress peer, UnreachableReason why);
     }
 
-    private record Way(InetAddress own, InetSocketAddress peer) {}
+    private record Way(InetAddress own, InetSocketAddress peer) {
+        // written out, because the generated methods are slow until the optimising compiler has seen them
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Way way && own.equals(way.own) && peer.equals(way.peer);
+        }
+
+        @Override
+        public int hashCode() {
+            return peer.hashCode();
+        }
+    }
 
     private final Sockets kind;
     private final EventLoop loop;

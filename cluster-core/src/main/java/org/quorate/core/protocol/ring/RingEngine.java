@@ -51,6 +51,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
      * Creates an engine that is not started.
      *
      * @param timers the timeouts for the number of listed nodes
+     * @param listed all nodes of the node list
      * @param frames supplies the frames to multicast
      * @param random for the random delay of join messages
      * @param numbers the first numbers of each ring; the same at all members
@@ -59,10 +60,12 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             NodeId self,
             TotemConfig config,
             RingTimers timers,
+            List<NodeId> listed,
             FrameSource frames,
             RandomGenerator random,
             RingNumbers numbers) {
         this.state = new RingState(self.value(), config, timers, frames, numbers);
+        state.list(listed);
         this.pauseCheck = new PauseCheck(state);
         this.forming = new Forming(state);
         this.gathering = new Gathering(state, forming, random);
@@ -154,6 +157,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         } else if (input instanceof RingInput.Reconfigured changed) {
             state.config = changed.config();
             state.timers = changed.timers();
+            state.list(changed.listed());
             state.tokenVisit.configure(changed.config());
         } else if (input instanceof RingInput.Backpressure backpressure) {
             boolean eased = backpressure.eighths() < state.tokenVisit.backpressure();

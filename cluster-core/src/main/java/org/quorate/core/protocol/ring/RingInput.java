@@ -1,6 +1,7 @@
 package org.quorate.core.protocol.ring;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.quorate.NodeId;
 import org.quorate.RingId;
@@ -49,8 +50,8 @@ public sealed interface RingInput {
     /** The answer to {@link RingEffect.DiscardPending}. */
     record Discarded(int messages) implements RingInput {}
 
-    /** New timeouts and limits. Running timers keep their deadlines. */
-    record Reconfigured(TotemConfig config, RingTimers timers) implements RingInput {}
+    /** New timeouts and limits, and all nodes of the node list. Running timers keep their deadlines. */
+    record Reconfigured(TotemConfig config, RingTimers timers, List<NodeId> listed) implements RingInput {}
 
     /**
      * The backlog of the application. The ring sends less; membership changes and synchronisation are not slowed.

@@ -41,6 +41,9 @@ final class RingState {
     /** Members of the ring that is being formed, ascending. */
     List<Integer> newMembers = List.of();
 
+    /** All nodes of the node list. */
+    private List<Integer> listed = List.of();
+
     /** The node that gets the token from this one. */
     int next;
 
@@ -79,6 +82,15 @@ final class RingState {
 
     boolean isRepresentative() {
         return ringId.representative() == self;
+    }
+
+    void list(List<NodeId> nodes) {
+        listed = nodes.stream().map(NodeId::value).toList();
+    }
+
+    /** Returns whether all listed nodes are members, so that there is no other ring to merge with. */
+    boolean isComplete() {
+        return members.containsAll(listed);
     }
 
     /** Starts the token timeout. */

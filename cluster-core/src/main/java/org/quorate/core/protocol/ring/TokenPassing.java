@@ -96,7 +96,7 @@ final class TokenPassing {
     /** Counts the tokens whose sequence did not change, repeated ones included. */
     private void noteActivity(int seq) {
         if (seq == lastSeqSeen) {
-            if (state.isRepresentative() && !state.deadlines.isSet(Timer.MERGE))
+            if (state.isRepresentative() && !state.deadlines.isSet(Timer.MERGE) && !state.isComplete())
                 state.deadlines.set(Timer.MERGE, state.nowNanos + state.timers.mergeNanos());
             state.unchangedTokens++;
         } else {

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.Checkpoint;
@@ -44,7 +43,8 @@ final class ReplicaTables {
                 version INTEGER NOT NULL,
                 digest BLOB NOT NULL,
                 max_bytes INTEGER NOT NULL,
-                max_entries INTEGER NOT NULL)""";
+                max_entries INTEGER NOT NULL,
+                journal INTEGER NOT NULL)""";
 
     private static final String CREATE_LOG =
             "CREATE TABLE quorate_log (position INTEGER PRIMARY KEY NOT NULL, entry BLOB NOT NULL)";
@@ -54,20 +54,10 @@ final class ReplicaTables {
     private final PreparedStatement deleteFrom;
     private final PreparedStatement append;
 
-    /** What the tables contain; null before the first change. Most changes only append to the log. */
-    private @Nullable Written written;
-
-    private record Written(UUID store, ViewId epoch, Checkpoint checkpoint, long first, long length) {
-        boolean hasStateOf(LogChange change) {
-            return store.equals(change.store())
-                    && epoch.equals(change.epoch())
-                    && checkpoint.equals(change.checkpoint());
-        }
-    }
-
     ReplicaTables(Connection connection) throws SQLException {
         update = connection.prepareStatement("UPDATE quorate_state SET store = ?, ring = ?, change = ?, position = ?,"
-                + " voters = ?, requests = ?, members = ?, version = ?, digest = ?, max_bytes = ?, max_entries = ?");
+                + " voters = ?, requests = ?, members = ?, version = ?, digest = ?, max_bytes = ?, max_entries = ?,"
+                + " journal = ?");
         deleteBefore = connection.prepareStatement("DELETE FROM quorate_log WHERE position < ?");
         deleteFrom = connection.prepareStatement("DELETE FROM quorate_log WHERE position >= ?");
         append = connection.prepareStatement("INSERT INTO quorate_log VALUES (?, ?)");
@@ -79,7 +69,7 @@ final class ReplicaTables {
             statement.execute(CREATE_STATE);
             statement.execute(CREATE_LOG);
             statement.execute(String.format(
-                    "INSERT INTO quorate_state VALUES ('%s', '%s', 0, 0, 0, '', '', '', 0, zeroblob(%d), %d, %d)",
+                    "INSERT INTO quorate_state VALUES ('%s', '%s', 0, 0, 0, '', '', '', 0, zeroblob(%d), %d, %d, 0)",
                     DurableState.NO_STORE,
                     replica,
                     Digest.BYTES,
@@ -88,18 +78,27 @@ final class ReplicaTables {
         }
     }
 
-    /** Writes a change; {@code tree} is the data at its checkpoint. Must not be used after a transaction has failed. */
-    void write(LogChange change, Tree tree) throws SQLException {
-        if (written == null || !written.hasStateOf(change)) writeState(change, tree);
-        if (written == null || written.first < change.first()) delete(deleteBefore, change.first());
-        if (written == null || written.length >= change.from()) delete(deleteFrom, change.from());
+    /** Adds what the first format of the file lacks. */
+    static void upgrade(Statement statement) throws SQLException {
+        statement.execute("ALTER TABLE quorate_state ADD COLUMN journal INTEGER NOT NULL DEFAULT 0");
+    }
+
+    /**
+     * Writes a change.
+     *
+     * @param tree the data at its checkpoint
+     * @param journal the generation of the {@link Journal} that continues the log
+     */
+    void write(LogChange change, Tree tree, long journal) throws SQLException {
+        writeState(change, tree, journal);
+        delete(deleteBefore, change.first());
+        delete(deleteFrom, change.from());
         long position = change.from();
         for (LogEntry entry : change.entries()) {
             append.setLong(1, position++);
             append.setBytes(2, LogEntryCodec.encode(entry));
             append.executeUpdate();
         }
-        written = new Written(change.store(), change.epoch(), change.checkpoint(), change.first(), change.length());
     }
 
     private static void delete(PreparedStatement entries, long position) throws SQLException {
@@ -107,7 +106,7 @@ final class ReplicaTables {
         entries.executeUpdate();
     }
 
-    private void writeState(LogChange change, Tree tree) throws SQLException {
+    private void writeState(LogChange change, Tree tree, long journal) throws SQLException {
         Checkpoint checkpoint = change.checkpoint();
         update.setString(1, change.store().toString());
         update.setLong(2, change.epoch().ring());
@@ -120,6 +119,7 @@ final class ReplicaTables {
         update.setBytes(9, tree.digest().bytes());
         update.setLong(10, tree.limits().bytes());
         update.setInt(11, tree.limits().entries());
+        update.setLong(12, journal);
         update.executeUpdate();
     }
 
@@ -128,14 +128,15 @@ final class ReplicaTables {
      *
      * @param version of the tree when the replica last wrote it
      * @param digest of this tree
+     * @param journal the generation of the {@link Journal} that continues the log
      */
-    record Content(DurableState state, TreeLimits limits, long version, byte[] digest) {}
+    record Content(DurableState state, TreeLimits limits, long version, byte[] digest, long journal) {}
 
     /** Reads both tables. */
     static Content read(Connection connection) throws SQLException, DamagedFileException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT store, replica, ring, change, position, voters,"
-                        + " requests, members, max_bytes, max_entries, version, digest FROM quorate_state")) {
+                        + " requests, members, max_bytes, max_entries, version, digest, journal FROM quorate_state")) {
             if (!row.next()) throw new DamagedFileException("the state of the replica is missing");
             Checkpoint checkpoint = new Checkpoint(
                     row.getLong(5),
@@ -152,7 +153,11 @@ final class ReplicaTables {
                     List.copyOf(log.values()));
             if (!log.isEmpty() && state.length() != log.lastKey()) throw new DamagedFileException("the log has gaps");
             return new Content(
-                    state, new TreeLimits(row.getLong(9), row.getInt(10)), row.getLong(11), row.getBytes(12));
+                    state,
+                    new TreeLimits(row.getLong(9), row.getInt(10)),
+                    row.getLong(11),
+                    row.getBytes(12),
+                    row.getLong(13));
         } catch (IllegalArgumentException invalid) {
             throw new DamagedFileException("the state of the replica is invalid: " + invalid.getMessage());
         }

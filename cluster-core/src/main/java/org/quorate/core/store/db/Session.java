@@ -15,22 +15,26 @@ import org.quorate.ClusterException.Code;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.tree.Tree;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /** A connection to the database of a replica. No other process can open the file meanwhile. */
 final class Session implements AutoCloseable {
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
 
     /** Of new files. Each page of a transaction costs two system calls. */
     private static final int PAGE_BYTES = 8192;
 
-    /** SQLite's log of 16 MiB: moving it into the database delays less than one write in 100. */
+    /** SQLite's own log is moved into the database when it has 16 MiB. */
     private static final int CHECKPOINT_PAGES = (16 << 20) / PAGE_BYTES;
 
     /** Enough for the log entries that a replica keeps. SQLite takes the memory only when it needs it. */
     private static final int CACHE_KIB = 16 << 10;
 
     private static final int LOCK_TIMEOUT_MILLIS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
     private final Connection connection;
     private final TreeTable treeTable;
@@ -44,8 +48,12 @@ final class Session implements AutoCloseable {
         replicaTables = new ReplicaTables(connection);
     }
 
-    /** A new session, and what the database contains. */
-    record Opened(Session session, DurableState state, Tree tree) {}
+    /**
+     * A new session, and what the database contains.
+     *
+     * @param journal the generation of the {@link Journal} that continues the log
+     */
+    record Opened(Session session, DurableState state, Tree tree, long journal) {}
 
     /**
      * Opens a file, and reads and checks everything in it.
@@ -85,12 +93,22 @@ final class Session implements AutoCloseable {
         if (tables.equals(Set.of(TreeTable.NAME))) throw foreign(file);
         if (format > FORMAT)
             throw unusable("a newer release of Quorate has written " + file + "; start the node with that release");
+        if (format == 1) upgrade(connection);
         ReplicaTables.Content replica = ReplicaTables.read(connection);
         Tree tree = TreeTable.read(connection, replica.limits());
         if (tree.version() > replica.version()) throw foreign(file);
         if (tree.version() < replica.version() || !Arrays.equals(tree.digest().bytes(), replica.digest()))
             throw new DamagedFileException("the entries do not match their digest");
-        return new Opened(new Session(connection), replica.state(), tree);
+        return new Opened(new Session(connection), replica.state(), tree, replica.journal());
+    }
+
+    private static void upgrade(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            ReplicaTables.upgrade(statement);
+            statement.execute("PRAGMA user_version = " + FORMAT);
+            statement.execute("COMMIT");
+        }
     }
 
     private static void configure(Connection connection) throws SQLException {
@@ -129,10 +147,10 @@ final class Session implements AutoCloseable {
     }
 
     /** Writes one transaction, which is on disk when this method returns. After an exception, close the session. */
-    void write(LogChange change, Tree before, Tree after) throws IOException {
+    void write(LogChange change, Tree before, Tree after, long journal) throws IOException {
         try {
             if (before != after) treeTable.write(before, after);
-            replicaTables.write(change, after);
+            replicaTables.write(change, after, journal);
             connection.commit();
         } catch (SQLException failed) {
             throw new IOException(failed.getMessage(), failed);
@@ -141,11 +159,11 @@ final class Session implements AutoCloseable {
 
     /** Closes the file. An unfinished transaction has no effect. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         try {
             connection.close();
-        } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
+        } catch (SQLException harmless) {
+            LOG.warn("could not close the store's database: {}", harmless.getMessage()); // nothing is lost
         }
     }
 }

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -18,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code store.db} in the directory of a node: the data and the log of its replica. After a crash it has the
- * state before or after a transaction. Not thread-safe; every method blocks.
+ * The file {@code store.db} in the directory of a node, with its journal: the data and the log of its replica. After a
+ * crash they have the log before or after a transaction. Not thread-safe; every method blocks.
  */
 public final class StoreDatabase implements AutoCloseable {
     private static final String NAME = "store.db";
@@ -27,9 +29,11 @@ public final class StoreDatabase implements AutoCloseable {
 
     private final Path file;
     private final UUID replica;
-    private Tree written;
-    private long checkpoint; // the position of the written tree
-    private @Nullable Session session; // null after a failed write
+    /** The last checkpoint that {@link #write} was given, and its data. A failed write does not lose them. */
+    private long checkpoint;
+
+    private Tree checkpointTree;
+    private @Nullable OpenFiles files; // null after a failed write
 
     /**
      * An open database and what it contains.
@@ -38,12 +42,12 @@ public final class StoreDatabase implements AutoCloseable {
      */
     public record Opened(StoreDatabase database, DurableState state, Tree tree) {}
 
-    private StoreDatabase(Path file, Session.Opened opened) {
+    private StoreDatabase(Path file, OpenFiles.Opened opened) {
         this.file = file;
         this.replica = opened.state().replica();
-        this.written = opened.tree();
         this.checkpoint = opened.state().checkpoint().position();
-        this.session = opened.session();
+        this.checkpointTree = opened.tree();
+        this.files = opened.files();
     }
 
     /**
@@ -57,7 +61,7 @@ public final class StoreDatabase implements AutoCloseable {
         Path file = directory.resolve(NAME);
         try {
             Sqlite.load(directory);
-            Session.Opened opened = Files.exists(file) ? openExisting(file) : create(file);
+            OpenFiles.Opened opened = Files.exists(file) ? openExisting(file) : create(file);
             return new Opened(new StoreDatabase(file, opened), opened.state(), opened.tree());
         } catch (IOException | DamagedFileException problem) {
             throw new ClusterException(
@@ -73,9 +77,9 @@ public final class StoreDatabase implements AutoCloseable {
         }
     }
 
-    private static Session.Opened openExisting(Path file) throws IOException, DamagedFileException {
+    private static OpenFiles.Opened openExisting(Path file) throws IOException, DamagedFileException {
         try {
-            return Session.open(file);
+            return OpenFiles.open(file);
         } catch (DamagedFileException damaged) {
             LOG.error(
                     "{} is damaged ({}) and is now {}. The node starts with an empty replica, which receives the store from the other nodes",
@@ -86,10 +90,10 @@ public final class StoreDatabase implements AutoCloseable {
         }
     }
 
-    private static Session.Opened create(Path file) throws IOException, DamagedFileException {
-        if (Files.exists(Sqlite.log(file))) setAside(file); // its file is lost
+    private static OpenFiles.Opened create(Path file) throws IOException, DamagedFileException {
+        setAside(file); // the logs of a lost file
         Session.create(file);
-        return Session.open(file);
+        return OpenFiles.open(file);
     }
 
     /** Renames the files and returns the new name. */
@@ -98,39 +102,40 @@ public final class StoreDatabase implements AutoCloseable {
         String name = file.getFileName() + ".damaged-" + time;
         DurableFiles files = new DurableFiles(HostDisk.of(file));
         if (Files.exists(file)) files.rename(file, name); // first: a crash must not leave the file without its log
-        Path log = Sqlite.log(file);
-        if (Files.exists(log)) files.rename(log, name + "-wal");
+        List<Path> logs = new ArrayList<>(Journal.paths(file));
+        logs.add(Sqlite.log(file));
+        for (Path log : logs)
+            if (Files.exists(log))
+                files.rename(log, name + log.getFileName().toString().substring(NAME.length()));
         return name;
     }
 
     /**
-     * Writes a transaction, and the changes that lead to {@code tree} since the last checkpoint. When this method
-     * returns, all of it is on disk. After an exception, for example because the disk is full, the transaction can be
-     * repeated.
+     * Writes a transaction. When this method returns, its log and its epoch are on disk. A new checkpoint may follow
+     * later; until then, the log is kept from the former one on. After an exception, for example because the disk is
+     * full, the transaction can be repeated.
      *
-     * @param tree the data at the checkpoint of {@code change}; ignored if the file has this checkpoint already
+     * @param tree the data at the checkpoint of {@code change}; ignored if an earlier change had this checkpoint
      */
     public void write(LogChange change, Tree tree) throws IOException {
+        if (change.checkpoint().position() != checkpoint) checkpointTree = tree;
+        checkpoint = change.checkpoint().position();
         try {
-            if (session == null) session = reopen();
-            long position = change.checkpoint().position();
-            Tree next = position == checkpoint ? written : tree;
-            session.write(change, written, next);
-            written = next;
-            checkpoint = position;
+            if (files == null) files = reopen();
+            files.write(change, checkpointTree);
         } catch (IOException | DamagedFileException failed) {
-            close();
+            if (files != null) files.abandon();
+            files = null;
             throw new IOException("cannot write to " + file + ": " + failed.getMessage(), failed);
         }
     }
 
     /** Continues with what is on disk: the failed transaction or the one before. */
-    private Session reopen() throws IOException, DamagedFileException {
-        Session.Opened opened = Session.open(file);
-        if (!opened.state().replica().equals(replica)) throw new DamagedFileException("the file was replaced");
-        written = opened.tree();
-        checkpoint = opened.state().checkpoint().position();
-        return opened.session();
+    private OpenFiles reopen() throws IOException, DamagedFileException {
+        OpenFiles.Opened opened = OpenFiles.open(file);
+        if (opened.state().replica().equals(replica)) return opened.files();
+        opened.files().abandon();
+        throw new DamagedFileException("the file was replaced");
     }
 
     /**
@@ -143,15 +148,15 @@ public final class StoreDatabase implements AutoCloseable {
         return setAside(file);
     }
 
-    /** Closes the file. Idempotent. */
+    /** Moves the journal into the database, if the disk allows it, and closes the files. Idempotent. */
     @Override
     public void close() {
-        if (session == null) return;
+        if (files == null) return;
         try {
-            session.close();
+            files.close();
         } catch (IOException harmless) {
-            LOG.warn("could not close {}: {}", file, harmless.getMessage()); // nothing is lost
+            LOG.warn("could not close {}; its journal is kept: {}", file, harmless.getMessage()); // nothing is lost
         }
-        session = null;
+        files = null;
     }
 }

@@ -1,5 +1,6 @@
 package org.quorate.core.store.replica;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -160,10 +161,11 @@ class Agreement {
 
     private List<Report> opponents(UUID replica) {
         Report own = reports.get(replica);
-        if (own == null) return List.of();
-        return reports.values().stream()
-                .filter(report -> report.applied() == own.applied() && report.digest() != own.digest())
-                .toList();
+        List<Report> opponents = new ArrayList<>();
+        for (Report report : reports.values())
+            if (own != null && report.applied() == own.applied() && report.digest() != own.digest())
+                opponents.add(report);
+        return opponents;
     }
 
     /** Whether the replica has the first entry of the epoch, and so everything before it, on disk. */
@@ -190,7 +192,8 @@ class Agreement {
     }
 
     boolean isMajority(Set<UUID> replicas, SortedMap<UUID, NodeId> voters) {
-        long present = voters.keySet().stream().filter(replicas::contains).count();
+        int present = 0;
+        for (UUID replica : replicas) if (voters.containsKey(replica)) present++;
         return 2 * present > voters.size();
     }
 

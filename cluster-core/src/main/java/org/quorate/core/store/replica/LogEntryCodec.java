@@ -41,7 +41,8 @@ public final class LogEntryCodec {
         return bytes;
     }
 
-    static void write(ByteBuffer out, LogEntry entry) {
+    /** Encodes an entry into a little-endian buffer. */
+    public static void write(ByteBuffer out, LogEntry entry) {
         if (entry instanceof Request request) {
             Fields.put(out.put(REQUEST), request.replica());
             out.putLong(request.number()).putLong(request.timeMillis());

@@ -206,7 +206,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     private void write(long nowNanos, Effects<ReplicaEffect> out) {
         writeDeadline = NEVER;
         diskDeadline = nowNanos + DISK_TIMEOUT_NANOS;
-        boolean isCheckpointDue = nextCheckpoint <= nowNanos;
+        boolean isCheckpointDue = nextCheckpoint <= nowNanos || replica.log.needsCheckpoint();
         if (isCheckpointDue) nextCheckpoint = nowNanos + CHECKPOINT_INTERVAL_NANOS;
         out.add(new Write(replica.log.write(replica.applied.checkpoint(), isCheckpointDue)));
     }

@@ -143,14 +143,19 @@ final class ReplicaLog {
         return checkpoint.position() < applied;
     }
 
+    /** Whether the log does not begin at the checkpoint of the last transaction any more. */
+    boolean needsCheckpoint() {
+        return first > checkpoint.position() + 1;
+    }
+
     /**
      * Returns the next transaction. Call it only while none is under way.
      *
-     * @param newest replaces the checkpoint if that is due, or if the log does not begin at the former one any more.
-     *     Old entries are deleted at the same time
+     * @param newest replaces the checkpoint if that is due. Old entries are deleted at the same time
+     * @param isCheckpointDue must be true if {@link #needsCheckpoint} is
      */
     LogChange write(Checkpoint newest, boolean isCheckpointDue) {
-        if (isCheckpointDue || first > checkpoint.position() + 1) {
+        if (isCheckpointDue) {
             checkpoint = newest;
             writtenFirst = first;
         }

@@ -77,6 +77,7 @@ public final class TreeBuilder {
 
     private void count(TreeEntry entry, boolean isAdded) {
         countOne(entry, isAdded);
+        if (entry.children().isEmpty()) return;
         for (Iterator<TreeEntry> below = new TreeWalk(entry); below.hasNext(); ) countOne(below.next(), isAdded);
     }
 

@@ -150,20 +150,26 @@ public final class TreeEdit {
     }
 
     private @Nullable Refused put(String path, byte[] value) {
-        Refused refused = createDirectoryOf(path);
-        if (refused != null) return refused;
         TreeEntry old = tree.find(path);
-        if (old != null && old.isDirectory()) return refused(Code.CONFLICT, path, "is a directory");
-        write(path, old == null ? newId() : old.id(), value);
+        if (old == null) return create(path, value);
+        if (old.isDirectory()) return refused(Code.CONFLICT, path, "is a directory");
+        tree.put(TreeEntry.of(path, old.id(), old.parent(), version, writer, seconds, value));
         return null;
     }
 
     private @Nullable Refused createDirectory(String path) {
         TreeEntry old = tree.find(path);
         if (old != null) return old.isDirectory() ? null : refused(Code.CONFLICT, path, "is not a directory");
+        return create(path, null);
+    }
+
+    /** Creates an entry and the directories that it needs; {@code value} is null for a directory. */
+    private @Nullable Refused create(String path, byte @Nullable [] value) {
         Refused refused = createDirectoryOf(path);
-        if (refused == null) write(path, newId(), null);
-        return refused;
+        if (refused != null) return refused;
+        long id = before.version() + ++created;
+        tree.put(TreeEntry.of(path, id, tree.parentId(path), version, writer, seconds, value));
+        return null;
     }
 
     private @Nullable Refused createDirectoryOf(String path) {
@@ -195,13 +201,5 @@ public final class TreeEdit {
 
     private static Refused refused(Code code, String path, String problem) {
         return new Refused(code, path, '"' + path + "\" " + problem);
-    }
-
-    private long newId() {
-        return before.version() + ++created;
-    }
-
-    private void write(String path, long id, byte @Nullable [] value) {
-        tree.put(TreeEntry.of(path, id, tree.parentId(path), version, writer, seconds, value));
     }
 }

@@ -23,6 +23,7 @@ class FormingTest {
             NodeId.of(2),
             TotemConfig.DEFAULT,
             RingTimers.of(TotemConfig.DEFAULT, 4),
+            List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3), NodeId.of(4)),
             new NothingToSend(),
             new SplittableRandom(1),
             RingNumbers.FROM_ZERO);

@@ -31,6 +31,7 @@ class HostileRingInputTest {
             NodeId.of(1),
             TotemConfig.DEFAULT,
             RingTimers.of(TotemConfig.DEFAULT, 2),
+            List.of(NodeId.of(1), NodeId.of(2)),
             new NothingToSend(),
             new SplittableRandom(1),
             RingNumbers.FROM_ZERO);

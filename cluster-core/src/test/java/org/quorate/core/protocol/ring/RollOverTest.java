@@ -50,6 +50,7 @@ class RollOverTest {
                 NodeId.of(1),
                 TotemConfig.DEFAULT,
                 RingTimers.of(TotemConfig.DEFAULT, 2),
+                List.of(NodeId.of(1), NodeId.of(2)),
                 frames,
                 new SplittableRandom(1),
                 ring -> new RingNumbers.Begin(before, before - 5));

@@ -29,6 +29,10 @@ final class RandomWrites {
     DurableState state;
     Tree tree;
     LogChange lastChange;
+    /** All checkpoints so far. */
+    final List<Saved> checkpoints = new ArrayList<>();
+
+    record Saved(Checkpoint checkpoint, Tree tree) {}
 
     RandomWrites(long seed, DurableState state, Tree tree) {
         this.random = new Random(seed);
@@ -41,9 +45,15 @@ final class RandomWrites {
     /** Makes the next change of {@link #state} and {@link #tree}. */
     void next() {
         long checkpoint = state.checkpoint().position();
-        long from = state.length() + 1 - random.nextLong(state.length() - checkpoint + 1);
+        boolean onlyAppends = random.nextInt(4) > 0;
+        long from = state.length() + 1 - (onlyAppends ? 0 : random.nextLong(state.length() - checkpoint + 1));
         List<LogEntry> entries = new ArrayList<>();
         for (int rest = random.nextInt(4); rest > 0; rest--) entries.add(entry());
+        if (onlyAppends && random.nextInt(3) > 0) {
+            lastChange = new LogChange(store, state.epoch(), state.checkpoint(), state.first(), from, entries);
+            state = state.after(lastChange);
+            return;
+        }
         long applied = checkpoint + random.nextLong(from + entries.size() - checkpoint);
         long first = state.first() + random.nextLong(Math.min(applied + 1, from) + 1 - state.first());
         SortedMap<UUID, NodeId> voters = new TreeMap<>();
@@ -52,12 +62,14 @@ final class RandomWrites {
         for (int i = random.nextInt(4); i > 0; i--) numbers.put(new UUID(i, 0), random.nextLong());
         List<GroupMember> members = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) members.add(new GroupMember(NodeId.of(i), random.nextInt()));
-        ViewId epoch = new ViewId(state.epoch().ring() + random.nextInt(2), random.nextInt(3));
+        ViewId epoch =
+                onlyAppends ? state.epoch() : new ViewId(state.epoch().ring() + random.nextInt(2), random.nextInt(3));
         lastChange =
                 new LogChange(store, epoch, new Checkpoint(applied, voters, numbers, members), first, from, entries);
         state = state.after(lastChange);
         for (int rest = applied == checkpoint ? 0 : random.nextInt(4); rest > 0; rest--)
             if (TreeEdit.apply(tree, commands.next(tree), applied, 1) instanceof Applied changed) tree = changed.tree();
+        checkpoints.add(new Saved(state.checkpoint(), tree));
     }
 
     private LogEntry entry() {

@@ -194,8 +194,21 @@ class StoreDatabaseTest {
     @Test
     void aFileOfANewerReleaseIsRefused() throws Exception {
         fill(1);
-        execute("PRAGMA user_version = 2");
+        execute("PRAGMA user_version = 3");
         assertRefused("newer release");
+    }
+
+    @Test
+    void aFileOfTheFirstFormatIsUpgraded() throws Exception {
+        RandomWrites writes = fill(50);
+        execute("ALTER TABLE quorate_state DROP COLUMN journal", "PRAGMA user_version = 1");
+        for (int start = 0; start < 2; start++) {
+            Opened opened = StoreDatabase.open(directory);
+            assertSame(opened, writes.state, writes.tree);
+            writes.next();
+            writes.write(opened.database());
+            opened.database().close();
+        }
     }
 
     private void assertRefused(String... message) {

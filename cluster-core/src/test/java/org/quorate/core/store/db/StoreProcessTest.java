@@ -16,10 +16,15 @@ import java.util.UUID;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.NodeId;
 import org.quorate.Transaction;
 import org.quorate.core.store.db.StoreDatabase.Opened;
 import org.quorate.core.store.replica.Checkpoint;
+import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
+import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.replica.ViewId;
 import org.quorate.core.store.tree.Outcome.Applied;
 import org.quorate.core.store.tree.Tree;
@@ -62,9 +67,28 @@ class StoreProcessTest {
         opened = StoreDatabase.open(directory);
         opened.database().close();
         for (int i = 0; i < written; i++) expected.next();
-        if (!opened.state().equals(expected.state)) expected.next();
-        assertThat(opened.state()).isEqualTo(expected.state);
-        assertThat(opened.tree().digest()).isEqualTo(expected.tree.digest());
+        if (!hasLogOf(opened.state(), expected.state)) expected.next();
+        assertThat(hasLogOf(opened.state(), expected.state))
+                .as("%s has the log of %s", opened.state(), expected.state)
+                .isTrue();
+        // one checkpoint may have been under way, and the next one waiting for it
+        List<RandomWrites.Saved> all = expected.checkpoints;
+        Opened found = opened;
+        assertThat(all.subList(all.size() - 3, all.size())).anySatisfy(saved -> {
+            assertThat(found.state().checkpoint()).isEqualTo(saved.checkpoint());
+            assertThat(found.tree().digest()).isEqualTo(saved.tree().digest());
+        });
+        assertThat(found.state().first())
+                .isLessThanOrEqualTo(found.state().checkpoint().position() + 1);
+    }
+
+    /** With an older checkpoint, the log may begin earlier. */
+    private static boolean hasLogOf(DurableState found, DurableState expected) {
+        int surplus = (int) (expected.first() - found.first());
+        return found.epoch().equals(expected.epoch())
+                && found.length() == expected.length()
+                && surplus >= 0
+                && found.log().subList(surplus, found.log().size()).equals(expected.log());
     }
 
     /** Writes until it is killed, and prints the number of each transaction that is done. */
@@ -80,11 +104,13 @@ class StoreProcessTest {
         }
     }
 
-    @Test
-    void aFullDiskLosesNothingAndCanBeUsedAgain() throws Exception {
+    /** The disk fills while the journal or a transaction is written, depending on the size of the log's entries. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300_000})
+    void aFullDiskLosesNothingAndCanBeUsedAgain(int entryBytes) throws Exception {
         runAfter(
                 "mount -t tmpfs -o size=3m tmpfs " + directory,
-                List.of(FullDisk.class.getName(), directory.toString()));
+                List.of(FullDisk.class.getName(), directory.toString(), "" + entryBytes));
     }
 
     /** Fills the disk, repeats the failed transaction until there is space again, and checks the file. */
@@ -102,7 +128,9 @@ class StoreProcessTest {
                 TreeCommand put = TreeCommand.of(Transaction.begin().put("value" + i, new byte[50_000]));
                 tree = ((Applied) TreeEdit.apply(tree, put, 0, 1)).tree();
                 Checkpoint checkpoint = new Checkpoint(i, new TreeMap<>(), new TreeMap<>(), List.of());
-                LogChange change = new LogChange(new UUID(1, 1), ViewId.NONE, checkpoint, i + 1, i + 1, List.of());
+                LogEntry entry =
+                        new LogEntry.Request(replica, i, 0, NodeId.of(1), new byte[Integer.parseInt(arguments[1])]);
+                LogChange change = new LogChange(new UUID(1, 1), ViewId.NONE, checkpoint, i, i, List.of(entry));
                 while (!write(database, change, tree)) if (++failures == 3) Files.delete(ballast);
             }
             database.close();
@@ -117,7 +145,7 @@ class StoreProcessTest {
                 database.write(change, tree);
                 return true;
             } catch (IOException full) {
-                assertThat(full).hasMessageContaining("full");
+                assertThat(full).hasMessageFindingMatch("full|No space");
                 return false;
             }
         }
