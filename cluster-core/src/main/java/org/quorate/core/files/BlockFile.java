@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A private file that is overwritten in whole blocks, each time with one {@code fdatasync}. It bypasses the page cache
@@ -23,6 +26,7 @@ public final class BlockFile implements AutoCloseable {
     private static final byte[] ZEROS = new byte[STEP_BYTES];
 
     private final Path path;
+    private final @Nullable Object identity;
     private final FileChannel channel;
     private final ByteBuffer buffer =
             ByteBuffer.allocateDirect(STEP_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
@@ -30,8 +34,13 @@ public final class BlockFile implements AutoCloseable {
 
     private BlockFile(Path path) throws IOException {
         this.path = path;
+        identity = identity(path);
         size = Files.size(path);
         channel = channel(path);
+    }
+
+    private static @Nullable Object identity(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     }
 
     /** Opens a file, or creates it. What a killed process has written to it is durable afterwards. */
@@ -100,10 +109,10 @@ public final class BlockFile implements AutoCloseable {
         channel.force(false);
     }
 
-    /** Closes and deletes the file. */
+    /** Deletes and closes the file. If it has been moved meanwhile, a new file of its name is left alone. */
     public void delete() throws IOException {
+        if (Files.exists(path) && Objects.equals(identity, identity(path))) Files.delete(path);
         close();
-        Files.deleteIfExists(path);
     }
 
     @Override

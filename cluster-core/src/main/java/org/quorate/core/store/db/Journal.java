@@ -61,7 +61,7 @@ final class Journal implements AutoCloseable {
         try {
             for (Path path : paths(database)) journal.files.add(BlockFile.open(path));
             return journal;
-        } catch (IOException failed) {
+        } catch (Throwable failed) {
             journal.close();
             throw failed;
         }
@@ -139,6 +139,11 @@ final class Journal implements AutoCloseable {
     void begin(long next) {
         generation = next;
         offset = 0;
+    }
+
+    /** Whether nothing has ever been written to the files. */
+    boolean isEmpty() {
+        return file(0).size() == 0 && file(1).size() == 0;
     }
 
     /** Whether the next generation has to begin before the next {@link #append}. */

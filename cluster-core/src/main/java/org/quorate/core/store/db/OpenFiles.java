@@ -66,7 +66,7 @@ final class OpenFiles {
             journal = Journal.open(file);
             OpenFiles files = new OpenFiles(database, journal);
             return new Opened(files, database.state().after(files.last), database.tree());
-        } catch (IOException | DamagedFileException failed) {
+        } catch (Throwable failed) {
             if (journal != null) journal.close();
             database.session().close();
             throw failed;
@@ -109,7 +109,6 @@ final class OpenFiles {
         Tree before = savedTree;
         savedTree = tree;
         CompletableFuture<Void> done = new CompletableFuture<>();
-        background = done;
         Runnable transaction = () -> {
             try {
                 session.write(all, before, tree, generation);
@@ -124,6 +123,7 @@ final class OpenFiles {
         } catch (OutOfMemoryError noThread) {
             transaction.run();
         }
+        background = done;
     }
 
     private void awaitBackground() throws IOException {
@@ -161,7 +161,8 @@ final class OpenFiles {
         try {
             awaitBackground();
             long end = last.length() + 1;
-            if (!journaled.isEmpty())
+            // a killed process may have left a transaction that is visible, but not synced
+            if (!journaled.isEmpty() || (!isJournalReady && !journal.isEmpty()))
                 save(
                         new LogChange(last.store(), last.epoch(), last.checkpoint(), last.first(), end, List.of()),
                         lastTree);

@@ -119,6 +119,7 @@ final class Session implements AutoCloseable {
                     .getString(1)
                     .equals("wal")) throw new SQLException("the file cannot be written");
             statement.execute("PRAGMA synchronous = FULL");
+            statement.execute("PRAGMA fullfsync = ON"); // macOS: otherwise a sync ends in the drive's cache
             statement.execute("PRAGMA wal_autocheckpoint = " + CHECKPOINT_PAGES);
             statement.execute("PRAGMA cache_size = -" + CACHE_KIB);
         }

@@ -120,13 +120,16 @@ public final class StoreDatabase implements AutoCloseable {
     public void write(LogChange change, Tree tree) throws IOException {
         if (change.checkpoint().position() != checkpoint) checkpointTree = tree;
         checkpoint = change.checkpoint().position();
+        OpenFiles open = files;
+        files = null; // after any failure, even a lack of memory, only the disk knows what has been written
         try {
-            if (files == null) files = reopen();
-            files.write(change, checkpointTree);
+            if (open == null) open = reopen();
+            open.write(change, checkpointTree);
+            files = open;
         } catch (IOException | DamagedFileException failed) {
-            if (files != null) files.abandon();
-            files = null;
             throw new IOException("cannot write to " + file + ": " + failed.getMessage(), failed);
+        } finally {
+            if (files == null && open != null) open.abandon();
         }
     }
 

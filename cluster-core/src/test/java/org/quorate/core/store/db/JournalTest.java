@@ -1,6 +1,7 @@
 package org.quorate.core.store.db;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.core.files.BlockFile.BLOCK_BYTES;
 
 import java.io.IOException;
@@ -172,6 +173,27 @@ class JournalTest {
             copyJournal();
             assertThat(restart(crashed)).isEqualTo(state);
         }
+    }
+
+    @Test
+    void anUncheckedFailureInATransactionLosesNoEntry() throws IOException {
+        append(2, 100);
+        List<LogEntry> unwritable = List.of(new LogEntry.Request(state.replica(), 0, 0, null, new byte[0]));
+        assertThatThrownBy(() -> write(new ViewId(8, 0), 0, 4, unwritable)).isInstanceOf(NullPointerException.class);
+        write(new ViewId(8, 0), 0, 4, entries(1, 100));
+        database.close();
+        assertThat(restart(directory)).isEqualTo(state);
+    }
+
+    @Test
+    void aLateCloseLeavesTheJournalOfTheNextReplicaAlone() throws IOException {
+        List<Path> paths = Journal.paths(directory.resolve("store.db"));
+        for (Path each : paths) {
+            Files.move(each, crashed.resolve(each.getFileName()));
+            Files.createFile(each);
+        }
+        database.close();
+        assertThat(paths).allMatch(Files::exists);
     }
 
     @Test
