@@ -17,6 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
+import org.sqlite.util.OSInfo;
 
 /** The script {@code examples/quorate} with the jars of this build. All other tests have the libraries of tests, too. */
 @EnabledOnOs(OS.LINUX)
@@ -61,6 +62,8 @@ class LauncherIT {
         assertThat(classes)
                 .filteredOn(line -> line.contains("org.bouncycastle"))
                 .isEmpty();
+        if (OS.LINUX.isCurrentOs() && !OSInfo.isMusl())
+            assertThat(folder).as("the temporary directory").isDirectoryNotContaining("glob:**libsqlitejdbc.so");
     }
 
     private Process launch(String... words) throws IOException {
