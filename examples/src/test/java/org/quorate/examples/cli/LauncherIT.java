@@ -62,7 +62,7 @@ class LauncherIT {
         assertThat(classes)
                 .filteredOn(line -> line.contains("org.bouncycastle"))
                 .isEmpty();
-        if (OS.LINUX.isCurrentOs() && !OSInfo.isMusl())
+        if (!OSInfo.isMusl())
             assertThat(folder).as("the temporary directory").isDirectoryNotContaining("glob:**libsqlitejdbc.so");
     }
 
