@@ -67,7 +67,9 @@ class StoreProcessTest {
         opened = StoreDatabase.open(directory);
         opened.database().close();
         for (int i = 0; i < written; i++) expected.next();
-        if (!hasLogOf(opened.state(), expected.state)) expected.next();
+        Checkpoint checkpoint = opened.state().checkpoint();
+        boolean isKnown = expected.checkpoints.stream().anyMatch(saved -> checkpoint.equals(saved.checkpoint()));
+        if (!isKnown || !hasLogOf(opened.state(), expected.state)) expected.next();
         assertThat(hasLogOf(opened.state(), expected.state))
                 .as("%s has the log of %s", opened.state(), expected.state)
                 .isTrue();
@@ -85,7 +87,9 @@ class StoreProcessTest {
     /** With an older checkpoint, the log may begin earlier. */
     private static boolean hasLogOf(DurableState found, DurableState expected) {
         int surplus = (int) (expected.first() - found.first());
-        return found.epoch().equals(expected.epoch())
+        return found.store().equals(expected.store())
+                && found.replica().equals(expected.replica())
+                && found.epoch().equals(expected.epoch())
                 && found.length() == expected.length()
                 && surplus >= 0
                 && found.log().subList(surplus, found.log().size()).equals(expected.log());
