@@ -83,11 +83,12 @@ public final class PasswordFile {
      */
     public synchronized void set(char[] password) {
         check(password);
+        CredentialFormat.checkReplaceable(file);
         write(Verifier.of(password, ITERATIONS, random), List.of());
     }
 
     private void write(Verifier verifier, List<String> users) {
-        byte[] text = verifier.into(new JsonObject().with("format", 1))
+        byte[] text = verifier.into(new JsonObject().with("format", CredentialFormat.VERSION))
                 .with("authority", authority(directory))
                 .withStrings("usedBy", users)
                 .text();
@@ -115,6 +116,7 @@ public final class PasswordFile {
 
     /** Deletes the password, so no node can use it to join. */
     public synchronized void clear() {
+        CredentialFormat.checkReplaceable(file);
         try {
             disk.delete(file);
         } catch (IOException failed) {
@@ -134,20 +136,25 @@ public final class PasswordFile {
     private record Stored(Verifier verifier, List<String> users) {}
 
     /** Returns the stored password; empty if there is none or it belongs to another cluster. */
-    private Optional<Stored> read() {
+    private synchronized Optional<Stored> read() {
         byte[] text = {};
         try {
             text = readSmall(file);
             JsonObject in = JsonObject.parse(text);
-            if (!in.stringOrEmpty("authority", HASH_CHARS).equals(authority(directory))) {
+            CredentialFormat.check(file, in);
+            boolean adopt = CredentialFormat.isAdoptable(directory, file, in);
+            if (!adopt && !in.stringOrEmpty("authority", HASH_CHARS).equals(authority(directory))) {
                 if (!reported)
                     LOG.warn(
-                            "ignoring {}, which belongs to another cluster or an older version; set the password again",
+                            "ignoring {}, which belongs to another cluster or is older than this one; set the password again",
                             file);
                 reported = true;
                 return Optional.empty();
             }
-            return Optional.of(new Stored(Verifier.read(in), in.strings("usedBy", MAX_USERS, HASH_CHARS)));
+            List<String> users = in.has("usedBy") ? in.strings("usedBy", MAX_USERS, HASH_CHARS) : List.of();
+            Stored stored = new Stored(Verifier.read(in), users);
+            if (adopt) write(stored.verifier(), users);
+            return Optional.of(stored);
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IOException | Malformed damaged) {

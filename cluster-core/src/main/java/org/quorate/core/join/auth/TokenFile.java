@@ -21,6 +21,8 @@ import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The one-time tokens of one member. The file {@code join.tokens}, mode 0400, stores verifiers instead of the tokens. A
@@ -28,6 +30,8 @@ import org.quorate.core.json.JsonObject.Malformed;
  * failed join. Thread-safe; use one object per file.
  */
 public final class TokenFile {
+    private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
+
     /** The name of the file. */
     public static final String NAME = NodeFiles.JOIN_TOKENS;
     /** The default lifetime of a token. */
@@ -48,6 +52,8 @@ public final class TokenFile {
     private final SecureRandom random;
     /** The expiry of each token in {@link System#nanoTime}, which cannot be set back. */
     private final Map<String, Long> endNanos = new HashMap<>();
+
+    private boolean reported;
 
     /** Manages the tokens of the member in {@code directory}. */
     public TokenFile(Path directory, Disk disk, Clock clock, SecureRandom random) {
@@ -120,6 +126,7 @@ public final class TokenFile {
 
     /** Deletes all tokens. */
     public synchronized void clear() {
+        CredentialFormat.checkReplaceable(file);
         try {
             disk.delete(file);
         } catch (IOException failed) {
@@ -219,8 +226,18 @@ public final class TokenFile {
         try {
             text = PasswordFile.readSmall(file);
             JsonObject in = JsonObject.parse(text);
-            if (!in.stringOrEmpty("authority", 64).equals(PasswordFile.authority(directory))) return all;
+            CredentialFormat.check(file, in);
+            boolean adopt = CredentialFormat.isAdoptable(directory, file, in);
+            if (!adopt && !in.stringOrEmpty("authority", 64).equals(PasswordFile.authority(directory))) {
+                if (!reported)
+                    LOG.warn(
+                            "ignoring {}, which belongs to another cluster or is older than this one; create new tokens",
+                            file);
+                reported = true;
+                return all;
+            }
             for (JsonObject each : in.objects("tokens", MAX_TOKENS)) all.add(Entry.read(each));
+            if (adopt) write(all);
             return all;
         } catch (NoSuchFileException none) {
             return all;
@@ -233,7 +250,7 @@ public final class TokenFile {
 
     private void write(List<Entry> all) {
         byte[] text = new JsonObject()
-                .with("format", 1)
+                .with("format", CredentialFormat.VERSION)
                 .with("authority", PasswordFile.authority(directory))
                 .withObjects("tokens", all.stream().map(Entry::json).toList())
                 .text();
