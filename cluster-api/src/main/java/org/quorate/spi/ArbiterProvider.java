@@ -54,9 +54,8 @@ public interface ArbiterProvider {
         /** Checks the ranges. */
         public Limits {
             if (clusters < 1 || nodesPerCluster < 1 || handshakes < 1)
-                throw new IllegalArgumentException(
-                        "each limit must be at least 1: %d clusters, %d nodes per cluster, %d handshakes"
-                                .formatted(clusters, nodesPerCluster, handshakes));
+                throw new IllegalArgumentException("each limit must be at least 1: " + clusters + " clusters, "
+                        + nodesPerCluster + " nodes per cluster, " + handshakes + " handshakes");
         }
     }
 }

@@ -206,8 +206,8 @@ public final class ConfParser {
         else
             errors.add(
                     line,
-                    String.format("the line has the character U+%04X", character) + " (" + nameOf(character) + ")"
-                            + column + advice);
+                    String.format(Locale.ROOT, "the line has the character U+%04X", character) + " ("
+                            + nameOf(character) + ")" + column + advice);
     }
 
     private static String nameOf(int character) {

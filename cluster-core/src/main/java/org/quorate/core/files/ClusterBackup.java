@@ -28,7 +28,7 @@ public final class ClusterBackup {
     static final int KEPT_BACKUPS = 10;
 
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern NUMBERED = Pattern.compile("([0-9]{1,9})-.*");
 
     private final Path directory;

@@ -1,6 +1,7 @@
 package org.quorate.examples.cli;
 
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
 import org.quorate.JoinInfo;
@@ -70,7 +71,7 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         }
 
         private void line(String label, String value) {
-            out().printf("%-17s %s%n", label + ":", value.isEmpty() ? "unknown" : value);
+            out().printf(Locale.ROOT, "%-17s %s%n", label + ":", value.isEmpty() ? "unknown" : value);
         }
     }
 }

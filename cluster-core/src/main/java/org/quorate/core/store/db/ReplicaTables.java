@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -69,6 +70,7 @@ final class ReplicaTables {
             statement.execute(CREATE_STATE);
             statement.execute(CREATE_LOG);
             statement.execute(String.format(
+                    Locale.ROOT,
                     "INSERT INTO quorate_state VALUES ('%s', '%s', 0, 0, 0, '', '', '', 0, zeroblob(%d), %d, %d, 0)",
                     DurableState.NO_STORE,
                     replica,
