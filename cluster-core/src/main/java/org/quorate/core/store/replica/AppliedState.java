@@ -11,13 +11,17 @@ import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.LogEntry.Epoch;
 import org.quorate.core.store.replica.LogEntry.Request;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * What the committed entries have led to: the state machine's data, the voters, and the last request of each replica.
  */
 final class AppliedState {
     private final StateMachine machine;
+
+    /** Never falls. */
     private long position;
+
     private SortedMap<UUID, NodeId> voters;
     private SortedMap<UUID, Long> lastNumbers;
     private List<GroupMember> members;
@@ -25,10 +29,7 @@ final class AppliedState {
     /** Creates the state at a checkpoint whose data the machine has. */
     AppliedState(StateMachine machine, Checkpoint checkpoint) {
         this.machine = machine;
-        position = checkpoint.position();
-        voters = checkpoint.voters();
-        lastNumbers = new TreeMap<>(checkpoint.lastNumbers());
-        members = checkpoint.members();
+        restore(checkpoint);
     }
 
     long position() {
@@ -47,6 +48,11 @@ final class AppliedState {
         return lastNumbers.getOrDefault(replica, 0L);
     }
 
+    /** Returns the {@link Rules} for the next entry. */
+    int rules() {
+        return Rules.of(lastNumber(Rules.REPLICA));
+    }
+
     /** Applies the next entry. {@code tickets} returns the ticket of the caller who waits for a request. */
     void apply(LogEntry entry, ToLongFunction<Request> tickets) {
         position++;
@@ -54,6 +60,10 @@ final class AppliedState {
         if (entry instanceof Request request) {
             if (request.number() <= lastNumber(request.replica())) return;
             lastNumbers.put(request.replica(), request.number());
+            if (Rules.isChange(request)) {
+                machine.useRules(rules());
+                return;
+            }
             ticket = tickets.applyAsLong(request);
         }
         if (entry instanceof Epoch epoch) {
@@ -68,9 +78,13 @@ final class AppliedState {
 
     /** Continues at a checkpoint whose data the machine has received. */
     void restore(Checkpoint checkpoint) {
+        if (checkpoint.position() < position)
+            throw new BrokenInvariantException(
+                    "the applied position falls from " + position + " to " + checkpoint.position());
         position = checkpoint.position();
         voters = checkpoint.voters();
         lastNumbers = new TreeMap<>(checkpoint.lastNumbers());
         members = checkpoint.members();
+        machine.useRules(rules());
     }
 }

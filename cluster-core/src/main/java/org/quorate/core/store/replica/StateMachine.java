@@ -19,6 +19,12 @@ public interface StateMachine {
      */
     void apply(long position, LogEntry entry, long ticket);
 
+    /**
+     * Sets the {@link Rules} for the following entries. Called at the start, after a snapshot, and when an entry changes
+     * them.
+     */
+    default void useRules(int rules) {}
+
     /** Removes what lasts only as long as its writer: these nodes have left, and may have returned since then. */
     void left(Set<NodeId> nodes);
 

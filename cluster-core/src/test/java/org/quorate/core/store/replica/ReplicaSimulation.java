@@ -222,7 +222,8 @@ final class ReplicaSimulation {
             int newer = newest == null ? 1 : disk.epoch().compareTo(newest.epoch());
             if (newer > 0 || (newer == 0 && disk.length() > newest.length())) newest = disk;
         }
-        Electorate voters = new Replica(NodeId.of(1), newest, null, world.limits).electorate();
+        Electorate voters =
+                new Replica(NodeId.of(1), newest, new TestMachine(world.nodes.get(0)), world.limits).electorate();
         return new Agreement(ViewId.NONE, List.of()).isMajority(present, voters);
     }
 
