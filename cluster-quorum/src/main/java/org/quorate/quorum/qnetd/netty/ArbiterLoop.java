@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +73,10 @@ final class ArbiterLoop implements ArbiterEffect.Host {
     /** Stops deciding, so that closing the connections one by one does not move the vote to the last of them. */
     void stop() {
         isStopped = true;
+    }
+
+    void closeConnections() {
+        List.copyOf(channels.values()).forEach(Channel::close);
     }
 
     ArbiterStatus status(InetSocketAddress address) {

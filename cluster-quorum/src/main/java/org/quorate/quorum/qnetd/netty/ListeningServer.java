@@ -1,6 +1,7 @@
 package org.quorate.quorum.qnetd.netty;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -43,6 +44,7 @@ final class ListeningServer implements Server {
             1, new DefaultThreadFactory("quorate-arbiter", true), NioIoHandler.newFactory());
     private final @Nullable ServerTls tls;
     private final ArbiterLoop arbiter;
+    private final Channel listener;
     private final InetSocketAddress address;
 
     ListeningServer(InetSocketAddress wanted, Optional<Tls> settings, Limits limits) {
@@ -70,6 +72,7 @@ final class ListeningServer implements Server {
                 })
                 .bind(wanted)
                 .awaitUninterruptibly();
+        listener = bound.channel();
         if (!bound.isSuccess()) {
             close();
             throw cannotListen(wanted, bound.cause());
@@ -92,6 +95,16 @@ final class ListeningServer implements Server {
     @Override
     public void close() {
         arbiter.stop();
+        try {
+            // A loop that is told to end while it runs tasks can end without closing its channels.
+            group.submit(() -> {
+                        if (listener.isRegistered()) listener.close();
+                        arbiter.closeConnections();
+                    })
+                    .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+        } catch (RejectedExecutionException closedBefore) {
+            return;
+        }
         group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         if (tls != null) tls.close();
