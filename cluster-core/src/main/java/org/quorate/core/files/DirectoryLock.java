@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -20,17 +21,22 @@ import org.quorate.ClusterException.Code;
  * other nodes of this process. The file stays; the lock ends with the process.
  *
  * <p>The table is checked first, because closing a second descriptor of a locked file releases the lock of the whole
- * process.
+ * process. Each class loader has a table of its own, so a node also takes a shared lock on the directory itself. The JVM
+ * refuses a second one, and remembers the first even if the system has released it.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "node.lock";
     private static final int OWNER_BYTES = 20;
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+    /** Descriptors of files that another class loader has locked without a guard. Closing one would unlock its file. */
+    private static final Set<FileChannel> KEPT_OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
     private final FileChannel channel;
+    private final @Nullable FileChannel guard;
 
-    private DirectoryLock(Path directory, FileChannel channel) {
+    private DirectoryLock(Path directory, FileChannel channel, @Nullable FileChannel guard) {
+        this.guard = guard;
         this.directory = directory;
         this.channel = channel;
     }
@@ -43,16 +49,42 @@ public final class DirectoryLock implements AutoCloseable {
         Ownership.checkDirectory(directory);
         if (!HELD.add(directory)) throw inUse(directory, "another node of this process");
         boolean taken = false;
+        FileChannel guard = null;
         try {
-            DirectoryLock lock = lock(directory);
+            guard = guard(directory);
+            DirectoryLock lock = lock(directory, guard);
             taken = true;
             return lock;
         } finally {
-            if (!taken) HELD.remove(directory);
+            if (!taken) release(directory, guard);
         }
     }
 
-    private static DirectoryLock lock(Path directory) throws IOException {
+    /** Returns null where a directory cannot be opened or locked. */
+    private static @Nullable FileChannel guard(Path directory) throws IOException {
+        FileChannel guard = null;
+        try {
+            guard = FileChannel.open(directory, StandardOpenOption.READ);
+            guard.tryLock(0, Long.MAX_VALUE, true);
+            return guard;
+        } catch (OverlappingFileLockException held) {
+            if (guard != null) guard.close();
+            throw inUse(directory, "another node of this process");
+        } catch (IOException unsupported) {
+            if (guard != null) guard.close();
+            return null;
+        }
+    }
+
+    private static void release(Path directory, @Nullable FileChannel guard) throws IOException {
+        try {
+            if (guard != null) guard.close();
+        } finally {
+            HELD.remove(directory);
+        }
+    }
+
+    private static DirectoryLock lock(Path directory, @Nullable FileChannel guard) throws IOException {
         FileChannel channel = FileChannel.open(
                 directory.resolve(FILE),
                 StandardOpenOption.CREATE,
@@ -71,7 +103,10 @@ public final class DirectoryLock implements AutoCloseable {
                     .getBytes(StandardCharsets.US_ASCII);
             channel.write(ByteBuffer.wrap(me), 0);
             taken = true;
-            return new DirectoryLock(directory, channel);
+            return new DirectoryLock(directory, channel, guard);
+        } catch (OverlappingFileLockException heldWithoutGuard) {
+            taken = KEPT_OPEN.add(channel);
+            throw inUse(directory, "another node of this process");
         } finally {
             if (!taken) channel.close();
         }
@@ -98,7 +133,7 @@ public final class DirectoryLock implements AutoCloseable {
         try {
             channel.close();
         } finally {
-            HELD.remove(directory);
+            release(directory, guard);
         }
     }
 }
