@@ -3,6 +3,7 @@ package org.quorate.core.reconfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class DeviceChecks {
         int port = written == null ? Arbiter.DEFAULT_PORT : Integer.parseInt(written);
         String why = "unknown host";
         for (InetAddress address : host.resolve(name)) {
-            try (Socket socket = new Socket()) {
+            try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
                 return Optional.empty();
             } catch (IOException failed) {

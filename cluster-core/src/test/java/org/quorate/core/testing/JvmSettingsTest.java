@@ -2,8 +2,13 @@ package org.quorate.core.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +20,27 @@ import org.quorate.testing.TestCluster;
 @Isolated
 @Timeout(30)
 class JvmSettingsTest {
+    @Test
+    void noMainCodeUsesTheDefaultLocaleOrProxy() throws Exception {
+        Pattern dependent = Pattern.compile(
+                "(String\\.format|\\.printf)\\(\\s*+(?!Locale\\.)|\\.formatted\\("
+                        + "|\\.to(Lower|Upper)Case\\(\\)|::to(Lower|Upper)Case|\\.getBytes\\(\\)|new Socket\\((?!Proxy\\.NO_PROXY)");
+        Path root = Path.of("").toAbsolutePath();
+        if (!Files.exists(root.resolve("CHANGELOG.md")))
+            root = root.resolve("..").toRealPath();
+        try (Stream<Path> files =
+                Files.find(root, 20, (file, attributes) -> file.toString().matches(".*/src/main/.*\\.java"))) {
+            List<Path> sources = files.toList();
+            assertThat(sources)
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(dependent
+                                    .matcher(Files.readString(file))
+                                    .results()
+                                    .map(MatchResult::group))
+                            .isEmpty());
+        }
+    }
+
     @Test
     void theStoreWorksInALocaleWithOtherDigits(@TempDir Path directory) throws Exception {
         Locale before = Locale.getDefault();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -37,7 +38,7 @@ final class ArbiterConnection {
     private final Consumer<DeviceInput> listener;
     private final ExecutorService writer;
     private final ExecutorService reader;
-    private volatile Socket plain = new Socket();
+    private volatile Socket plain = new Socket(Proxy.NO_PROXY);
     private volatile Socket socket = plain;
     /** What to do if the connection breaks now. */
     private volatile String advice = CHECK_NETWORK;
@@ -69,7 +70,7 @@ final class ArbiterConnection {
                 .toList();
         IOException failure = new IOException("it has no IPv" + options.ipVersion() + " address");
         for (InetAddress address : addresses) {
-            plain = new Socket();
+            plain = new Socket(Proxy.NO_PROXY);
             socket = plain;
             if (writer.isShutdown()) break; // checked after the assignment, or close could miss this socket
             try {
