@@ -58,6 +58,11 @@ public final class VoteQuorum implements QuorumProvider {
                     .filter(device -> device.algorithm() == Algorithm.TEST)
                     .isPresent())
                 warnings.add("the algorithm test of the quorum device votes for every partition; use ffsplit");
+            if (DeviceOptions.of(settings, false)
+                    .filter(device -> device.algorithm() == Algorithm.TWO_NODE_LMS)
+                    .isPresent())
+                warnings.add(
+                        "the algorithm 2nodelms of the quorum device can leave both nodes without quorum; use ffsplit");
         } catch (ClusterException invalid) {
             warnings.add("the quorum device is not used: " + invalid.getMessage());
         }

@@ -86,7 +86,7 @@ public record DeviceOptions(
         if (!in.has(NET + "algorithm")) return Algorithm.FFSPLIT;
         for (Algorithm each : Algorithm.values())
             if (each != Algorithm.UNKNOWN && each.configName().equals(in.text(NET + "algorithm"))) return each;
-        throw in.invalid(NET + "algorithm", "ffsplit, lms or 2nodelms");
+        throw in.invalid(NET + "algorithm", "ffsplit or lms");
     }
 
     private static TieBreaker tieBreaker(OptionReader in) {
