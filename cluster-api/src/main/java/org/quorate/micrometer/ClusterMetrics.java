@@ -27,14 +27,14 @@ import org.quorate.NodeId;
 /**
  * Publishes a node's metrics in a {@link MeterRegistry}, with the tag {@code node}. Reading them never waits for the
  * node: values of links and counters are as old as the previous reading. Create one object for each registry. The
- * metrics are listed in docs/metrics.md.
+ * meters are removed when the node stops, or by {@link #close}. They are listed in docs/metrics.md.
  *
  * <pre>{@code
  * new ClusterMetrics(node).bindTo(registry);
  * }</pre>
  */
 @SuppressWarnings("exports") // Micrometer is optional, so it cannot be a transitive requirement
-public final class ClusterMetrics implements MeterBinder {
+public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String DROP = "drop.";
 
@@ -49,6 +49,9 @@ public final class ClusterMetrics implements MeterBinder {
     private final AtomicLong askedAt = new AtomicLong();
     private final Map<LinkKey, List<Meter>> linkMeters = new HashMap<>(); // guarded by itself
     private final Set<String> dropMeters = new HashSet<>(); // guarded by linkMeters
+    private final List<Meter> meters = new ArrayList<>(); // all others; guarded by linkMeters
+    private boolean isClosed; // guarded by linkMeters
+    private volatile @Nullable MeterRegistry bound;
     private volatile @Nullable ClusterStatus status;
     private volatile Map<LinkKey, LinkStatus> links = Map.of();
 
@@ -60,11 +63,35 @@ public final class ClusterMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        synchronized (linkMeters) {
+            if (isClosed) return;
+            bound = registry;
+            registerFixed(registry);
+        }
+        node.whenClosed().whenComplete((closed, failure) -> close());
+        refresh();
+    }
+
+    /** Removes the meters from the registry; the node goes on. Idempotent and thread-safe. */
+    @Override
+    public void close() {
+        synchronized (linkMeters) {
+            isClosed = true;
+            MeterRegistry registry = bound;
+            bound = null;
+            if (registry == null) return;
+            meters.forEach(registry::remove);
+            linkMeters.values().forEach(each -> each.forEach(registry::remove));
+        }
+    }
+
+    private void registerFixed(MeterRegistry registry) {
         gauge(registry, "quorate.quorum", "1 if the node is quorate, else 0", () -> node.isQuorate() ? 1 : 0);
-        gauge(registry, "quorate.members", "Members of the present view", () -> {
-            refresh(registry);
-            return node.view().members().size();
-        });
+        gauge(
+                registry,
+                "quorate.members",
+                "Members of the present view",
+                () -> node.view().members().size());
         gauge(
                 registry,
                 "quorate.missing",
@@ -83,31 +110,41 @@ public final class ClusterMetrics implements MeterBinder {
         gauge(registry, "quorate.store.writable", "1 if the store is writable, else 0", () -> count("store.writable"));
         gauge(registry, "quorate.store.entries", "Entries of the store", () -> count("store.entries"));
         gauge(registry, "quorate.store.bytes", "Values of the store in bytes", () -> count("store.bytes"));
-        counter("quorate.store.changes", "Changes of the store by this node", "changes", "store.changes")
-                .register(registry);
+        meters.add(counter("quorate.store.changes", "Changes of the store by this node", "changes", "store.changes")
+                .register(registry));
         gauge(registry, "quorate.leases.held", "Leases of this node", () -> count("leases.held"));
         gauge(
                 registry,
                 "quorate.services.failed",
                 "Singletons that have failed on all nodes",
                 () -> count("services.failed"));
-        counter("quorate.leases.expired", "Leases that were not renewed in time", "leases", "leases.expired")
-                .register(registry);
-        counter("quorate.leases.late", "Holders that did not stop in time", "leases", "leases.stopped-late")
-                .register(registry);
+        meters.add(counter("quorate.leases.expired", "Leases that were not renewed in time", "leases", "leases.expired")
+                .register(registry));
+        meters.add(counter("quorate.leases.late", "Holders that did not stop in time", "leases", "leases.stopped-late")
+                .register(registry));
         for (String direction : List.of("sent", "received")) {
-            counter("quorate.messages", "Group messages", "messages", "groups." + direction + ".messages")
+            meters.add(counter("quorate.messages", "Group messages", "messages", "groups." + direction + ".messages")
                     .tag("direction", direction)
-                    .register(registry);
-            counter("quorate.message.bytes", "Payload of group messages", "bytes", "groups." + direction + ".bytes")
+                    .register(registry));
+            meters.add(counter(
+                            "quorate.message.bytes",
+                            "Payload of group messages",
+                            "bytes",
+                            "groups." + direction + ".bytes")
                     .tag("direction", direction)
-                    .register(registry);
+                    .register(registry));
         }
-        refresh(registry);
     }
 
     private void gauge(MeterRegistry registry, String name, String description, Supplier<Number> value) {
-        Gauge.builder(name, value).description(description).tags(tags).register(registry);
+        Supplier<Number> refreshing = () -> {
+            refresh();
+            return value.get();
+        };
+        meters.add(Gauge.builder(name, refreshing)
+                .description(description)
+                .tags(tags)
+                .register(registry));
     }
 
     private FunctionCounter.Builder<?> counter(String name, String description, String unit, String counter) {
@@ -118,12 +155,15 @@ public final class ClusterMetrics implements MeterBinder {
     }
 
     private double count(String counter) {
+        refresh();
         ClusterStatus last = status;
         return last == null ? 0 : last.counters().getOrDefault(counter, 0L);
     }
 
     /** Asks the node for newer values, but not more often than once a second. */
-    private void refresh(MeterRegistry registry) {
+    private void refresh() {
+        MeterRegistry registry = bound;
+        if (registry == null) return;
         long now = System.nanoTime();
         long asked = askedAt.get();
         if ((asked != 0 && now - asked < MAX_AGE_NANOS) || !askedAt.compareAndSet(asked, now)) return;
@@ -136,6 +176,7 @@ public final class ClusterMetrics implements MeterBinder {
         status = newest;
         links = present;
         synchronized (linkMeters) {
+            if (isClosed) return;
             linkMeters.entrySet().removeIf(each -> {
                 if (present.containsKey(each.getKey())) return false;
                 each.getValue().forEach(registry::remove);
@@ -144,9 +185,10 @@ public final class ClusterMetrics implements MeterBinder {
             for (LinkKey each : present.keySet()) linkMeters.computeIfAbsent(each, link -> register(registry, link));
             for (String each : newest.counters().keySet())
                 if (each.contains(DROP) && dropMeters.add(each))
-                    counter("quorate.dropped", "Packets and messages that were not accepted", "packets", each)
-                            .tag("reason", each.replaceFirst("drop\\.", ""))
-                            .register(registry);
+                    meters.add(
+                            counter("quorate.dropped", "Packets and messages that were not accepted", "packets", each)
+                                    .tag("reason", each.replaceFirst("drop\\.", ""))
+                                    .register(registry));
         }
     }
 
@@ -181,6 +223,7 @@ public final class ClusterMetrics implements MeterBinder {
 
     /** Returns a value of a link, or NaN if it is unknown. */
     private double value(LinkKey link, Function<LinkStatus, Optional<Double>> value) {
+        refresh();
         return Optional.ofNullable(links.get(link)).flatMap(value).orElse(Double.NaN);
     }
 }

@@ -20,7 +20,6 @@ class ClusterMetricsTest {
     }
 
     private double sent(String name) {
-        gauge("quorate.members"); // a reading of all meters, as a scraper makes it, refreshes them
         return registry.get(name).tags("direction", "sent").functionCounter().count();
     }
 
@@ -30,6 +29,21 @@ class ClusterMetricsTest {
                 what,
                 registry::getMetersAsString,
                 () -> registry.find("quorate.dropped").functionCounter() != null && condition.getAsBoolean());
+    }
+
+    @Test
+    void aClosedNodeMakesWayForItsSuccessor() {
+        for (int start = 0; start < 2; start++) {
+            try (TestCluster cluster = TestCluster.start(1)) {
+                new ClusterMetrics(cluster.node(1)).bindTo(registry);
+                assertThat(gauge("quorate.quorum")).isEqualTo(1);
+            }
+            Await.until(
+                    Duration.ofSeconds(3),
+                    "no meters",
+                    registry::getMetersAsString,
+                    () -> registry.getMeters().isEmpty());
+        }
     }
 
     @Test
