@@ -3,6 +3,7 @@ package org.quorate.core.lease;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,7 @@ final class LocalLeases implements LocalLease.Owner {
         this.workers = workers;
         this.queries = queries;
         fence = new Fence(self, workers, flight, new SuspendCheck(Path.of("/proc/uptime"), System::nanoTime));
-        watchdog = new Watchdog(self, settings.watchdog());
+        watchdog = new Watchdog(self, settings.watchdog(), time -> submit(new LeaseInput.Reserve(time.toNanos())));
     }
 
     /** Asks for a lock; see {@link LeaseInput.Acquire}. */
@@ -151,6 +152,8 @@ final class LocalLeases implements LocalLease.Owner {
             LocalLease lease = lease(move.number());
             flight.leaseChanged(lease.name(), lease.fencingToken(), "MUST_MOVE");
             lease.mustMove.complete(null);
+        } else if (effect instanceof LeaseEffect.Reserved reserved) {
+            watchdog.reserved(Duration.ofNanos(reserved.nanos()));
         } else if (effect instanceof LeaseEffect.Closed) {
             sessionClosed.complete(null);
         }

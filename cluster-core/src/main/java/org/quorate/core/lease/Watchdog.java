@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -23,20 +24,35 @@ import org.slf4j.LoggerFactory;
  */
 final class Watchdog {
     private static final long PERIOD_MILLIS = 250;
+    /**
+     * The multiplexer is written to once in each slot of the host's monotonic clock, and connected to in the first half
+     * of one. So all nodes leave it the same quiet seconds, whichever class loader or process they are in.
+     */
+    private static final long SLOT_NANOS = 5_000_000_000L;
+
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
 
-    private record Armed(OutputStream stream, Duration timeout, boolean canDisarm) {}
+    private record Armed(OutputStream stream, WatchdogDevice device, boolean canDisarm) {}
 
     private final String threadName;
     private final Optional<WatchdogDevice> configured;
+    private final Consumer<Duration> askForReserve;
+    private volatile Duration reserve = Duration.ZERO;
     private final LongAdder fed = new LongAdder();
     private final Set<LocalLease> guarded = new HashSet<>(); // guarded by this
     private boolean isBroken; // guarded by this
     private volatile @Nullable Armed armed; // written with the lock of this
 
-    Watchdog(NodeId node, Optional<WatchdogDevice> configured) {
+    /** {@code askForReserve} is answered by {@link #reserved}. */
+    Watchdog(NodeId node, Optional<WatchdogDevice> configured, Consumer<Duration> askForReserve) {
         this.threadName = "cluster-" + node + "-watchdog";
         this.configured = configured;
+        this.askForReserve = askForReserve;
+    }
+
+    /** The other nodes now wait this much longer than this node's leases last. Does not block. */
+    void reserved(Duration time) {
+        reserve = time;
     }
 
     /**
@@ -49,12 +65,14 @@ final class Watchdog {
             WatchdogDevice device = configured.isPresent() ? configured.get() : WatchdogDevice.find();
             Optional<String> problem = times.watchdogProblem(device.timeout());
             if (problem.isPresent()) throw new ClusterException(Code.CONFIGURATION_INVALID, problem.get());
+            if (!device.delayByClose().isZero()) askForReserve.accept(device.delayByClose());
             arm(lease, device);
         } catch (IOException unusable) {
             throw new ClusterException(
                     Code.CONFIGURATION_INVALID,
                     "cannot use the watchdog (" + unusable
-                            + "); load a driver such as softdog, stop its other users, and allow this user to open it",
+                            + "); allow this user to open it. On Proxmox VE, check that watchdog-mux runs; elsewhere, load a"
+                            + " driver such as softdog, whose device only one node can use at a time",
                     unusable);
         }
         // not on the holder's thread, which may be interrupted; but before it goes on, because it may end the JVM
@@ -67,7 +85,9 @@ final class Watchdog {
     }
 
     private synchronized void arm(LocalLease lease, WatchdogDevice device) throws IOException, InterruptedException {
-        while (lease.remaining().compareTo(device.timeout()) < 0) {
+        while (lease.remaining().compareTo(device.timeout()) < 0
+                || reserve.compareTo(device.delayByClose()) < 0
+                || (armed == null && isQuietTime(device))) {
             if (!lease.isValid())
                 throw new ClusterException(Code.LEASE_LOST, lease + " has ended before the watchdog was armed");
             wait(PERIOD_MILLIS);
@@ -77,17 +97,29 @@ final class Watchdog {
             isBroken = false;
             boolean canDisarm = device.canDisarm();
             OwnThread.newThread(threadName, this::feed).start(); // first: an open device must have its thread
-            armed = new Armed(device.open(), device.timeout(), canDisarm);
+            armed = new Armed(device.open(), device, canDisarm);
         }
         guarded.add(lease);
+    }
+
+    private static long slotNanos(WatchdogDevice device) {
+        return Math.max(1, Math.min(SLOT_NANOS, device.timeout().toNanos() / 2));
+    }
+
+    private static boolean isQuietTime(WatchdogDevice device) {
+        return device.isMultiplexer() && Math.floorMod(System.nanoTime(), slotNanos(device)) > slotNanos(device) / 2;
     }
 
     @SuppressWarnings("ReferenceEquality") // each opening has its own thread
     private synchronized void feed() {
         Armed own = armed;
+        long fedSlot = Long.MIN_VALUE;
         try {
             while (own != null && own == armed) {
-                if (guarded.stream().allMatch(each -> each.remaining().compareTo(own.timeout) >= 0)) {
+                long slot = Math.floorDiv(System.nanoTime(), slotNanos(own.device));
+                boolean isDue = !own.device.isMultiplexer() || slot != fedSlot;
+                if (isDue && guarded.stream().allMatch(each -> each.remaining().compareTo(own.device.timeout()) >= 0)) {
+                    fedSlot = slot;
                     own.stream.write(0);
                     fed.increment();
                 }

@@ -151,7 +151,10 @@ class FenceTest {
     }
 
     private Watchdog watchdog(String name, Duration timeout) {
-        return new Watchdog(NodeId.of(99), Optional.of(new WatchdogDevice(directory.resolve(name), timeout)));
+        Watchdog watchdog = new Watchdog(
+                NodeId.of(99), Optional.of(new WatchdogDevice(directory.resolve(name), timeout)), asked -> {});
+        watchdog.reserved(timeout);
+        return watchdog;
     }
 
     @Test
@@ -226,6 +229,50 @@ class FenceTest {
             }
         } finally {
             lag.complete(null);
+        }
+    }
+
+    /** The multiplexer feeds its device only after a whole second without an event on any of its sockets. */
+    @Test
+    void theMultiplexerGetsItsQuietSecondFromAllNodesTogether() throws Exception {
+        try (ServerSocketChannel mux = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(directory.resolve("mux.sock")))) {
+            List<Watchdog> nodes = List.of(watchdog("mux.sock", WATCHDOG), watchdog("mux.sock", WATCHDOG));
+            for (Watchdog each : nodes) each.guard(lease, TIMES);
+            AtomicLong writes = new AtomicLong();
+            await("a quiet second on " + mux)
+                    .during(Duration.ofMillis(1500))
+                    .atMost(Duration.ofSeconds(10))
+                    .until(() -> {
+                        long now = nodes.stream().mapToLong(Watchdog::fed).sum();
+                        return writes.getAndSet(now) == now && now >= nodes.size();
+                    });
+            lease.close();
+        }
+    }
+
+    /** The end of a process closes the device, which feeds it once more. */
+    @Test
+    void theNextHolderWaitsForADeviceThatIsFedAtClose() throws Exception {
+        Path pipe = directory.resolve("watchdog");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        lab.workers.execute(new FutureTask<>(() -> Files.readString(pipe)));
+        Duration leaseTime = Duration.ofSeconds(4);
+        Duration timeout = Duration.ofSeconds(2);
+        try (TestCluster cluster = TestCluster.start(
+                3, (number, builder) -> builder.leaseTime(leaseTime).watchdog(pipe, timeout))) {
+            Lease first = cluster.node(1)
+                    .locks()
+                    .acquire("a", LockOptions.DEFAULT.lastResort(LockOptions.LastResort.WATCHDOG))
+                    .get();
+            var next = cluster.node(2).locks().acquire("a", LockOptions.DEFAULT);
+            long end = System.nanoTime() + first.remaining().toNanos();
+            cluster.partition(1);
+            next.get().close();
+            assertThat(Duration.ofNanos(System.nanoTime() - end)).isGreaterThan(timeout);
+            assertThat(first.isValid()).isFalse();
+            first.close();
         }
     }
 

@@ -36,6 +36,9 @@ public sealed interface LeaseEffect {
     /** A session of another node has ended. */
     record Fenced(NodeId node) implements LeaseEffect {}
 
+    /** Answers {@link LeaseInput.Reserve}: the longer time is committed. */
+    record Reserved(long nanos) implements LeaseEffect {}
+
     /** Answers {@link LeaseInput.Close}: nothing more can be done. */
     record Closed() implements LeaseEffect {}
 }

@@ -59,6 +59,11 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     /** The lease time of the {@link LeaseCommand.Open} that is under way; {@link #NEVER} if there is none. */
     private long openingNanos = NEVER;
 
+    /** The part of the session's lease time that this node leaves unused. Never falls. */
+    private long reserveNanos;
+    /** At least {@link #reserveNanos}, which it becomes when a lease time that includes it is committed. */
+    private long wantedReserveNanos;
+
     private boolean isClosing;
 
     /**
@@ -120,6 +125,8 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         else if (input instanceof LeaseInput.Started started) claims.started(started.number());
         else if (input instanceof LeaseInput.Standing standing) onStanding(standing, out);
         else if (input instanceof LeaseInput.Configured now) onConfigured(now.config());
+        else if (input instanceof LeaseInput.Reserve reserve)
+            wantedReserveNanos = Math.max(wantedReserveNanos, reserve.nanos());
         else if (input instanceof LeaseInput.Close) onClose(out);
         else onInterruption(nowNanos, input, out);
     }
@@ -240,8 +247,16 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         if (proof == Contacts.NONE) return false;
         if (renewedNanos != Contacts.NONE) longestGapNanos = Math.max(longestGapNanos, nowNanos - renewedNanos);
         renewedNanos = proof;
-        expireAt(nowNanos, proof + Math.min(own.leaseNanos(), openingNanos), out);
+        long committed = Math.min(own.leaseNanos(), openingNanos);
+        boolean isReserved = wantedReserveNanos > reserveNanos && committed >= usableNanos() + wantedReserveNanos;
+        if (isReserved) reserveNanos = wantedReserveNanos;
+        expireAt(nowNanos, proof + committed - reserveNanos, out);
+        if (isReserved) out.add(new LeaseEffect.Reserved(reserveNanos));
         return true;
+    }
+
+    private long usableNanos() {
+        return Math.max(times.leaseNanos(), table.records.controls().freezeNanos());
     }
 
     private void expireAt(long nowNanos, long untilNanos, Effects<LeaseEffect> out) {
@@ -259,14 +274,14 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
 
     private void open(long nowNanos, @Nullable Session own, Effects<LeaseEffect> out) {
         if (openingNanos != NEVER || (own == null && claims.isEmpty())) return;
-        long wanted = Math.max(times.leaseNanos(), table.records.controls().freezeNanos());
+        long wanted = usableNanos() + wantedReserveNanos;
         boolean isCurrent = own != null && isCurrent(own);
         // A session that returns from a long absence renews first: a shorter time would end its leases.
         if (own != null && (!isCurrent || renewedNanos != contacts.proofNanos()))
             wanted = Math.max(wanted, own.leaseNanos());
         if (own != null && isCurrent && own.leaseNanos() == wanted) return;
         openingNanos = wanted;
-        if (expiryNanos != NEVER) expireAt(nowNanos, Math.min(expiryNanos, renewedNanos + wanted), out);
+        if (expiryNanos != NEVER) expireAt(nowNanos, Math.min(expiryNanos, renewedNanos + wanted - reserveNanos), out);
         LeaseInput.Joined as = requireNonNull(joined);
         String name = config.node(self).map(NodeConfig::displayName).orElseGet(self::toString);
         Session session = new Session(id, as.member(), name, as.replica(), wanted, contacts.view(), true);

@@ -60,6 +60,9 @@ public sealed interface LeaseInput {
     /** Gives a lock back or withdraws a request. {@code failure} says why a service gives up, or is empty. */
     record Release(long number, String failure) implements LeaseInput {}
 
+    /** From now on, the other nodes have to wait this much longer than the leases of this node last. */
+    record Reserve(long nanos) implements LeaseInput {}
+
     /** The node stops. Ends the session if all requests were released. */
     record Close() implements LeaseInput {}
 }
