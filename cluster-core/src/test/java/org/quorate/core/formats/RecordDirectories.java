@@ -1,0 +1,89 @@
+package org.quorate.core.formats;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.JoinRequest;
+import org.quorate.Lease;
+import org.quorate.Link;
+import org.quorate.SingletonOptions;
+import org.quorate.StoreReplica;
+import org.quorate.Transaction;
+
+/**
+ * Writes the data directories of a cluster of two nodes for {@link RecordedDirectoriesTest}. Uses only the public API,
+ * so it runs as a source file with the jars of any release. Arguments: a new directory, and {@code stopped} or {@code
+ * killed}.
+ */
+public final class RecordDirectories {
+    static final String PASSWORD = "correct horse battery";
+    static final int VALUES = 40;
+
+    private RecordDirectories() {}
+
+    static ClusterManager.Builder node(ClusterManager.Builder builder, Path top, String name) {
+        String address =
+                "127.63.0." + (1 + List.of("apple", "pear", "plum", "quince").indexOf(name));
+        return builder.dataDir(top.resolve(name)).nodeName(name).link(Link.udp(0, address));
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Path top = Files.createDirectory(Path.of(arguments[0]));
+        ClusterManager apple = node(ClusterManager.builder(), top, "apple")
+                .createIfAbsent("orchard")
+                .start();
+        JoinRequest request = JoinRequest.of(apple.admin().joinInfo().join())
+                .token(apple.admin().createJoinToken(Duration.ofMinutes(5)).join());
+        ClusterManager pear = node(ClusterManager.builder(), top, "pear")
+                .joinIfAbsent(request)
+                .start();
+        while (pear.store().status().join().replicas().stream()
+                        .filter(StoreReplica::isVoter)
+                        .count()
+                < 2) pear.store().latest().join();
+        apple.admin().setJoinPassword(PASSWORD.toCharArray()).join();
+        String token = apple.admin().createJoinToken(Duration.ofDays(7)).join();
+
+        CountDownLatch started = new CountDownLatch(1);
+        for (ClusterManager each : List.of(apple, pear))
+            each.singleton("mailer", SingletonOptions.DEFAULT.prefer("apple"), lease -> {
+                started.countDown();
+                return () -> {};
+            });
+        started.await();
+        apple.services().setMaintenance("pear", true).join();
+        Lease lease = apple.locks().acquire("billing").join();
+
+        ClusterStore store = pear.store();
+        store.commit(Transaction.begin()
+                        .put("old/größe", new byte[] {0, -1, 2})
+                        .put("gone", "x")
+                        .createDirectory("empty"))
+                .join();
+        store.commit(Transaction.begin().move("old", "new").delete("gone")).join();
+        long version = 0;
+        for (int i = 0; i < VALUES; i++)
+            version = store.put("values/" + i, "value " + i).join().version();
+        Files.write(
+                top.resolve("sample.properties"),
+                List.of(
+                        "time=" + Instant.now(),
+                        "joinToken=" + token,
+                        "joinInfo=" + apple.admin().joinInfo().join().encode(),
+                        "store=" + store.status().join().id().orElseThrow(),
+                        "lastValueVersion=" + version,
+                        "fencingToken=" + lease.fencingToken()));
+        store.admin().exportTo(top.resolve("export.db")).join();
+
+        if (arguments[1].equals("killed")) Runtime.getRuntime().halt(0);
+        lease.close();
+        pear.close();
+        apple.close();
+    }
+}

@@ -1,0 +1,144 @@
+package org.quorate.core.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.quorate.ClusterManager;
+import org.quorate.JoinInfo;
+import org.quorate.JoinRequest;
+import org.quorate.Lease;
+import org.quorate.StoreSnapshot;
+import org.quorate.core.node.NodeBuilder;
+import org.quorate.core.system.SystemHost;
+
+/**
+ * Nodes start on the data directories that earlier builds wrote, and find everything. Their clocks begin at the time of
+ * the recording, when certificates and tokens were valid.
+ */
+class RecordedDirectoriesTest {
+    private static final Path DIRECTORY = Samples.DIRECTORY.resolve("directories");
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    private final Properties sample = new Properties();
+    private final List<ClusterManager> nodes = new ArrayList<>();
+    private Clock clock;
+
+    @TempDir
+    Path top;
+
+    static List<String> archives() throws IOException {
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(ClusterManager::close);
+    }
+
+    @ParameterizedTest
+    @MethodSource("archives")
+    void nodesFindEverything(String archive) throws IOException {
+        unpack(DIRECTORY.resolve(archive));
+        ClusterManager apple = start(node("apple"));
+        ClusterManager pear = start(node("pear"));
+        for (ClusterManager each : nodes)
+            await().atMost(LONG).until(() -> each.store().status().join().isWritable());
+
+        if (sample.containsKey("store")) {
+            assertStore(apple);
+            assertStore(pear);
+            assertValues(apple.store().admin().read(top.resolve("export.db")).join());
+            assertLeases(apple);
+        }
+        pear.store().put("after", "the upgrade").join();
+
+        JoinRequest request = JoinRequest.of(JoinInfo.parse(sample.getProperty("joinInfo")));
+        start(node("plum").joinIfAbsent(request.token(sample.getProperty("joinToken"))));
+        ClusterManager quince =
+                start(node("quince").joinIfAbsent(request.password(RecordDirectories.PASSWORD.toCharArray())));
+        assertThat(quince.store().withTimeout(LONG).latest().join().get("after"))
+                .isPresent();
+        try (Stream<Path> files = Files.walk(top)) {
+            assertThat(files).noneMatch(file -> file.getFileName().toString().contains("damaged"));
+        }
+    }
+
+    private void assertStore(ClusterManager node) {
+        StoreSnapshot data = node.store().latest().join();
+        assertThat(node.store().status().join().id()).contains(UUID.fromString(sample.getProperty("store")));
+        assertValues(data);
+        assertThat(data.get("values/" + (RecordDirectories.VALUES - 1))
+                        .orElseThrow()
+                        .version())
+                .isEqualTo(number("lastValueVersion"));
+    }
+
+    private static void assertValues(StoreSnapshot data) {
+        for (int i = 0; i < RecordDirectories.VALUES; i++)
+            assertThat(data.get("values/" + i).orElseThrow().text()).isEqualTo("value " + i);
+        assertThat(data.get("new/größe").orElseThrow().value()).containsExactly(0, -1, 2);
+        assertThat(data.get("empty").orElseThrow().isDirectory()).isTrue();
+        assertThat(data.get("old")).isEmpty();
+        assertThat(data.get("gone")).isEmpty();
+    }
+
+    private void assertLeases(ClusterManager apple) {
+        assertThat(apple.services().status().join().maintenance()).containsExactly("pear");
+        try (Lease lease = apple.locks().acquire("billing").join()) {
+            assertThat(lease.fencingToken()).isGreaterThan(number("fencingToken"));
+        }
+    }
+
+    private long number(String name) {
+        return Long.parseLong(sample.getProperty(name));
+    }
+
+    private ClusterManager.Builder node(String name) {
+        return RecordDirectories.node(NodeBuilder.on(new SystemHost(), clock), top, name);
+    }
+
+    private ClusterManager start(ClusterManager.Builder builder) {
+        ClusterManager node = builder.start();
+        nodes.add(node);
+        return node;
+    }
+
+    private void unpack(Path archive) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = top.resolve(entry.getName());
+                if (entry.isDirectory()) Files.createDirectories(file);
+                else Files.copy(zip, file);
+                Files.setPosixFilePermissions(
+                        file, PosixFilePermissions.fromString(entry.isDirectory() ? "rwx------" : "rw-------"));
+                Files.setLastModifiedTime(file, entry.getLastModifiedTime());
+            }
+        }
+        try (Reader in = Files.newBufferedReader(top.resolve("sample.properties"))) {
+            sample.load(in);
+        }
+        clock = Clock.offset(
+                Clock.systemUTC(), Duration.between(Instant.now(), Instant.parse(sample.getProperty("time"))));
+    }
+}

@@ -1,0 +1,68 @@
+package org.quorate.core.store.replica;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.quorate.GroupMember;
+import org.quorate.NodeId;
+import org.quorate.core.formats.Samples;
+
+/** Log entries and the messages of replicas keep their recorded bytes. */
+class ReplicaSamplesTest {
+    private static final UUID STORE = new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L);
+    private static final UUID APPLE = new UUID(0x1112131415161718L, 0x191a1b1c1d1e1f20L);
+    private static final UUID PEAR = new UUID(0x2122232425262728L, 0x292a2b2c2d2e2f30L);
+    private static final ViewId VIEW = new ViewId(40, 3);
+    private static final SortedMap<UUID, NodeId> ONE = new TreeMap<>(Map.of(APPLE, NodeId.of(1)));
+    private static final SortedMap<UUID, NodeId> TWO = new TreeMap<>(Map.of(APPLE, NodeId.of(1), PEAR, NodeId.of(2)));
+    private static final List<GroupMember> MEMBERS =
+            List.of(new GroupMember(NodeId.of(1), 4711), new GroupMember(NodeId.of(2), 815));
+
+    private static final LogEntry REQUEST =
+            new LogEntry.Request(PEAR, 7, 1_767_349_230_123L, NodeId.of(2), new byte[] {1, 2, 3});
+    private static final LogEntry VOTERS = new LogEntry.Voters(TWO);
+    private static final LogEntry EPOCH = new LogEntry.Epoch(VIEW, MEMBERS, ONE);
+
+    @Test
+    void logEntries() {
+        entry("request", REQUEST);
+        entry("voters", VOTERS);
+        entry("epoch", EPOCH);
+    }
+
+    @Test
+    void messages() {
+        message(
+                "report",
+                new ReplicaMessage.Report(
+                        APPLE, new ViewId(36, 2), 100, 98, 0x3132333435363738L, new Electorate(TWO, ONE, 99), true));
+        message("append", new ReplicaMessage.Append(REQUEST));
+        message("snapshot-piece", new ReplicaMessage.SnapshotPiece(PEAR, new byte[] {4, 5, 6}));
+        message(
+                "snapshot-end",
+                new ReplicaMessage.SnapshotEnd(
+                        PEAR, new Checkpoint(98, TWO, new TreeMap<>(Map.of(APPLE, 5L, PEAR, 6L)), MEMBERS)));
+        message("entries", new ReplicaMessage.Entries(PEAR, List.of(EPOCH, VOTERS, REQUEST)));
+    }
+
+    private static void entry(String name, LogEntry entry) {
+        Samples.of("log-entry", 1)
+                .assertBothWays(
+                        name,
+                        entry,
+                        LogEntryCodec::encode,
+                        bytes -> LogEntryCodec.decode(bytes).orElseThrow());
+    }
+
+    private static void message(String name, ReplicaMessage.Body body) {
+        Samples.of("replica-message", 1)
+                .assertBothWays(
+                        name,
+                        new ReplicaMessage(STORE, VIEW, body),
+                        ReplicaMessageCodec::encode,
+                        bytes -> ReplicaMessageCodec.decode(bytes).orElseThrow());
+    }
+}

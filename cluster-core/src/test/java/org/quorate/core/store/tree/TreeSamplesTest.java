@@ -1,0 +1,50 @@
+package org.quorate.core.store.tree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.quorate.core.formats.Samples;
+
+/** Commands and snapshots of the tree keep their recorded bytes. */
+class TreeSamplesTest {
+    private static final List<TreeCommand.Operation> OPERATIONS = List.of(
+            new TreeCommand.Put("fruit/äpfel", "red".getBytes(UTF_8)),
+            new TreeCommand.Put("gone", new byte[0]),
+            new TreeCommand.CreateDirectory("empty"),
+            new TreeCommand.Delete("gone"),
+            new TreeCommand.Move("fruit", "basket"),
+            new TreeCommand.SetLimits(new TreeLimits(2_000_000, 3000)));
+
+    @Test
+    void commands() {
+        List<TreeCommand.Condition> conditions = List.of(
+                new TreeCommand.Condition("limits", 5),
+                new TreeCommand.Condition("new", 0),
+                new TreeCommand.Condition(Tree.heldPath(77), TreeCommand.Condition.HELD));
+        Samples.of("tree-command", 1)
+                .assertBothWays(
+                        "all-steps",
+                        new TreeCommand(conditions, OPERATIONS),
+                        TreeCommandCodec::encode,
+                        bytes -> TreeCommandCodec.decode(bytes).orElseThrow());
+    }
+
+    /** The snapshot contains the digest, so this also fixes how the digest is computed and how commands apply. */
+    @Test
+    void snapshots() {
+        Outcome outcome = TreeEdit.apply(Tree.EMPTY, new TreeCommand(List.of(), OPERATIONS), 1_767_349_230_123L, 2);
+        Tree tree = ((Outcome.Applied) outcome).tree();
+        Samples samples = Samples.of("tree-snapshot", 1);
+        samples.assertWritten("small", new TreeWriter(tree).next(4096).orElseThrow());
+
+        TreeReader reader = new TreeReader();
+        reader.add(samples.bytes("small"));
+        Tree read = reader.finish().orElseThrow();
+        assertThat(read.digest()).isEqualTo(tree.digest());
+        assertThat(read.limits()).isEqualTo(new TreeLimits(2_000_000, 3000));
+        assertThat(read.get("basket/äpfel").orElseThrow().text()).isEqualTo("red");
+        assertThat(read.get("empty").orElseThrow().isDirectory()).isTrue();
+    }
+}
