@@ -53,6 +53,7 @@
     <grpc.version>1.85.1</grpc.version>
     <curator.version>5.9.0</curator.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.26.2</japicmp.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
