@@ -316,4 +316,17 @@ public final class JsonObject {
             Arrays.fill(buf, (byte) 0);
         }
     }
+
+    /** Returns the version of this file or message: the field {@code format}, or 1 without it. */
+    public long format() throws Malformed {
+        return has("format") ? number("format", 1, Integer.MAX_VALUE) : 1;
+    }
+
+    /** Returns this object, unless its {@link #format} is newer than {@code known}. */
+    public JsonObject upToFormat(int known) throws Malformed {
+        if (format() > known)
+            throw new Malformed("it has format " + format() + ", but this version of Quorate reads up to format "
+                    + known + "; upgrade this node");
+        return this;
+    }
 }

@@ -11,6 +11,9 @@ import org.quorate.core.reconfig.Objection.Kind;
 
 /** What the node that makes a change asks all members, as JSON. */
 sealed interface ChangeRequest {
+    /** The version of requests and replies. Version 1 has no field for it. */
+    int FORMAT = 1;
+
     /** Maximum size of a text in characters. */
     int MAX_TEXT = 1_000_000;
 
@@ -78,7 +81,7 @@ sealed interface ChangeRequest {
 
     /** Reads a request. Throws {@link Malformed} if it is unknown or damaged. */
     static ChangeRequest decode(byte[] request) throws Malformed {
-        JsonObject in = JsonObject.parse(request, RequestGroup.MAX_BYTES);
+        JsonObject in = JsonObject.parse(request, RequestGroup.MAX_BYTES).upToFormat(FORMAT);
         String kind = in.string("kind", 32);
         return switch (kind) {
             case "check" ->
@@ -137,7 +140,8 @@ sealed interface ChangeRequest {
         }
 
         static Findings decode(byte[] reply) throws Malformed {
-            JsonObject in = JsonObject.parse(reply, RequestGroup.MAX_BYTES, 8 * MAX_PROBED);
+            JsonObject in = JsonObject.parse(reply, RequestGroup.MAX_BYTES, 8 * MAX_PROBED)
+                    .upToFormat(FORMAT);
             List<Objection> objections = new ArrayList<>();
             for (JsonObject each : in.objects("objections", MAX_OBJECTIONS))
                 objections.add(new Objection(

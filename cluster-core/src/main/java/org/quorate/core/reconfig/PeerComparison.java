@@ -71,7 +71,8 @@ final class PeerComparison {
         String who = "node " + reply.sender().node();
         List<String> lines = new ArrayList<>();
         try {
-            JsonObject theirs = JsonObject.parse(reply.payload(), RequestGroup.MAX_BYTES);
+            JsonObject theirs =
+                    JsonObject.parse(reply.payload(), RequestGroup.MAX_BYTES).upToFormat(ChangeRequest.FORMAT);
             long version = theirs.number("version", 0, Long.MAX_VALUE);
             long running = theirs.number("running", 0, Long.MAX_VALUE);
             if (running != version)

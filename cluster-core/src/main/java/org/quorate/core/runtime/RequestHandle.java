@@ -30,6 +30,7 @@ import org.quorate.core.protocol.request.RequestEngine;
 import org.quorate.core.protocol.request.RequestInput;
 import org.quorate.core.protocol.request.RequestInput.Target;
 import org.quorate.core.protocol.wire.GroupName;
+import org.quorate.core.protocol.wire.RequestMessage;
 import org.quorate.core.system.OwnThread;
 import org.quorate.spi.EventLoop;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
     private final GroupChannel channel;
     private final GroupHandle group;
     private final RequestEngine engine;
+    private boolean hasSeenNewer; // confined to the event loop
     private final AtomicLong nextTicket = new AtomicLong();
     private final Map<Long, CompletableFuture<Replies>> waiting = new ConcurrentHashMap<>();
     private volatile List<GroupMember> members = List.of();
@@ -233,6 +235,13 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
 
     @Override
     public void message(GroupMember sender, byte[] payload) {
+        if (!hasSeenNewer && RequestMessage.isNewer(payload)) {
+            hasSeenNewer = true;
+            LOG.warn(
+                    "dropping messages of {} in the request group {}, which have a newer format; upgrade this node",
+                    sender,
+                    name);
+        }
         step(new RequestInput.Message(sender, payload));
     }
 

@@ -1,6 +1,7 @@
 package org.quorate.core.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,11 @@ public final class Samples {
 
     private final Path file;
 
+    /** Decodes a sample. */
+    public interface Reader {
+        Object read(byte[] sample) throws Exception;
+    }
+
     private Samples(Path file) {
         this.file = file;
     }
@@ -32,14 +38,15 @@ public final class Samples {
     }
 
     /** Checks a current version: {@code value} is written as the sample, and the sample is read as {@code value}. */
-    public <T> void assertBothWays(String name, T value, Function<T, byte[]> writer, Function<byte[], ?> reader) {
+    public <T> void assertBothWays(String name, T value, Function<T, byte[]> writer, Reader reader) {
         assertWritten(name, writer.apply(value));
         assertRead(name, value, reader);
     }
 
     /** Checks that the sample is read as {@code value}. */
-    public void assertRead(String name, Object value, Function<byte[], ?> reader) {
-        Object read = reader.apply(bytes(name));
+    public void assertRead(String name, Object value, Reader reader) {
+        byte[] sample = bytes(name);
+        Object read = assertDoesNotThrow(() -> reader.read(sample), name + " in " + file);
         assertThat(read)
                 .as("%s in %s", name, file)
                 .usingRecursiveComparison()

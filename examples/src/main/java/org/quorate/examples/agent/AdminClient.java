@@ -105,7 +105,7 @@ public final class AdminClient implements AutoCloseable {
         try {
             Optional<String> line = readLine(deadline, timeout);
             if (line.isEmpty()) return Optional.empty();
-            JsonObject answer = JsonObject.parse(line.get());
+            JsonObject answer = JsonObject.parse(line.get()).ofKnownSchema();
             if (answer.has("ok") && !answer.isTrue("ok"))
                 throw new AdminException(
                         answer.text("error").orElse("the agent refused the request without a reason"),

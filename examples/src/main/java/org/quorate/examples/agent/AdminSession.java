@@ -162,7 +162,7 @@ final class AdminSession {
         asked = true;
         renewDeadline();
         try {
-            handler.accept(new Request(JsonObject.parse(line)));
+            handler.accept(new Request(JsonObject.parse(line).ofKnownSchema()));
         } catch (JsonFormatException e) {
             finish(refusal("invalid request: " + e.getMessage(), ""));
         } catch (RuntimeException e) {

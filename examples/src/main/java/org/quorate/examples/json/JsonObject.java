@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * strings, numbers, booleans, null, objects and lists of these. Not thread-safe.
  */
 public final class JsonObject {
+    private static final int SCHEMA = 1;
     private static final int MAX_DEPTH = 32;
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(
@@ -48,7 +49,7 @@ public final class JsonObject {
 
     /** Creates an object with {@code "schema": 1}, the version of all JSON output. */
     public static JsonObject withSchema() {
-        return new JsonObject().put("schema", 1);
+        return new JsonObject().put("schema", SCHEMA);
     }
 
     /**
@@ -67,6 +68,16 @@ public final class JsonObject {
         } catch (IOException e) {
             throw new UncheckedIOException(e); // a text in memory does not fail
         }
+    }
+
+    /** Returns this object, unless it has a newer schema. A missing one means 1. */
+    public JsonObject ofKnownSchema() throws JsonFormatException {
+        long schema = number("schema").orElse(1);
+        if (schema > SCHEMA)
+            throw new JsonFormatException(
+                    "it has schema " + schema + ", but this version of Quorate reads up to schema " + SCHEMA
+                            + "; use the same version for the agent and its client");
+        return this;
     }
 
     /** Sets a string. */

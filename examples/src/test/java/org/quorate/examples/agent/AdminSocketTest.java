@@ -49,6 +49,15 @@ class AdminSocketTest {
     }
 
     @Test
+    void refusesARequestWithANewerSchema() {
+        try (AdminSocket socket = open(LONG, AdminSocketTest::echo)) {
+            assertThat(socket).isNotNull();
+            assertThat(ask("{\"schema\":1}")).contains("\"ok\":true");
+            assertThat(ask("{\"schema\":2}")).contains("\"ok\":false", "has schema 2", "up to schema 1");
+        }
+    }
+
+    @Test
     void answersAClientThatHasEndedItsOwnSide() throws IOException {
         List<AdminRequest> requests = new CopyOnWriteArrayList<>();
         try (AdminSocket socket = open(LONG, requests::add);

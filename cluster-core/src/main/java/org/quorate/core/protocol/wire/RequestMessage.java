@@ -75,6 +75,13 @@ public record RequestMessage(Kind kind, long number, int node, boolean oneMember
         return bytes;
     }
 
+    /** Returns whether the bytes are a message in a newer format, which {@link #decode} refuses. */
+    public static boolean isNewer(byte[] bytes) {
+        return bytes.length > VERSION_AT
+                && Byte.toUnsignedInt(bytes[VERSION_AT]) > VERSION
+                && ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt() == MAGIC;
+    }
+
     /** Decodes a message; the payload is a copy. Undefined bytes are ignored. */
     public static Parsed<RequestMessage> decode(byte[] bytes) {
         if (bytes.length < HEADER_BYTES) return Parsed.malformed(DropReason.REQUEST_FORMAT);

@@ -1,0 +1,39 @@
+package org.quorate.core.protocol.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.quorate.RingId;
+import org.quorate.core.formats.Samples;
+
+/** The messages that Corosync does not have keep their recorded bytes. */
+class OwnMessageSamplesTest {
+    private static final Samples REQUESTS = Samples.of("request-message", 1);
+
+    @Test
+    void requestsAndAnswers() {
+        for (RequestMessage.Kind kind : RequestMessage.Kind.values()) {
+            RequestMessage message = new RequestMessage(kind, 0x0102030405060708L, 2, true, 815, new byte[] {1, 2, 3});
+            REQUESTS.assertWritten(kind.name(), message.encode());
+            REQUESTS.assertRead(kind.name(), Parsed.ok(message), RequestMessage::decode);
+        }
+    }
+
+    @Test
+    void aNewerRequestIsRecognisedAndDropped() {
+        byte[] bytes = REQUESTS.bytes("REQUEST");
+        assertThat(RequestMessage.isNewer(bytes)).isFalse();
+        bytes[4] = 2;
+        assertThat(RequestMessage.isNewer(bytes)).isTrue();
+        assertThat(RequestMessage.decode(bytes)).isEqualTo(Parsed.malformed(DropReason.REQUEST_FORMAT));
+    }
+
+    @Test
+    void silenceReports() {
+        SilenceReport report = new SilenceReport(2, 0, new RingId(1, 26), List.of(3, 5));
+        Samples samples = Samples.of("silence-report", 1);
+        samples.assertWritten("two-silent", report.encode());
+        samples.assertRead("two-silent", Parsed.ok(report), RingMessage::decode);
+    }
+}
