@@ -17,6 +17,7 @@ import org.quorate.core.files.ClusterBackup;
 import org.quorate.core.files.ClusterFiles;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.wire.JoinMessage.Admitted;
@@ -65,6 +66,7 @@ final class JoinJournal {
             if (exists(NodeFiles.JOIN_KEY)) {
                 text = NodeFiles.read(directory, NodeFiles.JOIN_KEY);
                 JsonObject in = JsonObject.parse(text);
+                FileFormat.check(directory.resolve(NodeFiles.JOIN_KEY), in);
                 pem = in.string("key", 4096).getBytes(StandardCharsets.US_ASCII);
                 String request = in.string("request", 8192);
                 Optional<PublicKey> open = CertificateRequest.key(request);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.wire.JoinMessageCodec;
 import org.quorate.core.join.wire.MemberAddress;
@@ -54,6 +55,7 @@ public record JoinRecord(int port, String backup, List<MemberAddress> members) {
     private static Optional<JoinRecord> read(Path directory, String name) throws IOException, Malformed {
         if (!NodeFiles.isThere(directory, name)) return Optional.empty();
         JsonObject in = JsonObject.parse(NodeFiles.read(directory, name));
+        FileFormat.check(directory.resolve(name), in);
         String backup = in.string("backup", 64);
         if (!backup.matches("[0-9TZ-]*")) throw new Malformed("the field backup is invalid");
         return Optional.of(new JoinRecord((int) in.number("port", 1, 65_535), backup, JoinMessageCodec.members(in)));

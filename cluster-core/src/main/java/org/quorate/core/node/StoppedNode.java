@@ -11,8 +11,10 @@ import org.quorate.JoinRequest;
 import org.quorate.Progress;
 import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.DirectoryLock;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.JoinResult;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
@@ -84,6 +86,8 @@ final class StoppedNode {
     }
 
     private NodeDirectory directory() {
+        FileFormat.check(
+                environment.dataDir(), List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS));
         return NodeDirectory.at(environment.dataDir());
     }
 
@@ -103,7 +107,21 @@ final class StoppedNode {
         return node;
     }
 
+    /** A creation and a join replace or delete these files. */
+    private void checkReplaceable() {
+        FileFormat.check(
+                environment.dataDir(),
+                List.of(
+                        NodeFiles.ROSTER,
+                        NodeFiles.JOIN_PENDING,
+                        NodeFiles.JOIN_MEMBERS,
+                        NodeFiles.JOIN_KEY,
+                        NodeFiles.JOIN_PASSWORD,
+                        NodeFiles.JOIN_TOKENS));
+    }
+
     private Ready created() {
+        checkReplaceable();
         ClusterCreation.create(
                 environment.dataDir(),
                 environment.newCluster(newCluster.orElseThrow()),
@@ -114,6 +132,7 @@ final class StoppedNode {
     }
 
     private Ready joined(JoinRequest asked) {
+        checkReplaceable();
         boolean isNeeded = false;
         try (Credential credential = credential(asked)) {
             JoinResult result = JoinClients.create(

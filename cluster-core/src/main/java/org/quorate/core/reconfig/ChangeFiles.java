@@ -23,8 +23,10 @@ import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
+import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
@@ -103,6 +105,7 @@ public final class ChangeFiles {
                 Arrays.fill(key, (byte) 0);
             }
         } catch (Malformed wrong) {
+            FileFormat.check(folder, List.of(ROSTER));
             throw unusable(ROSTER + " cannot be read: " + wrong.getMessage() + "; take it from another node", wrong);
         } catch (IOException failed) {
             throw unusable("the files in it cannot be read (" + failed + "); check its permissions", failed);
@@ -167,6 +170,7 @@ public final class ChangeFiles {
     }
 
     private void replace(CommittedConfig committed) throws IOException {
+        checkFormat(committed.roster());
         Stored here = read();
         boolean isEdited =
                 here.isEdited() || (here.rosterText().isEmpty() && here.version() == version(committed.text()));
@@ -211,6 +215,7 @@ public final class ChangeFiles {
     }
 
     private boolean replace(String text, String roster, byte[] key) throws IOException {
+        checkFormat(roster);
         Stored here = read();
         long ours = here.version();
         long theirs = version(text);
@@ -230,6 +235,22 @@ public final class ChangeFiles {
                 .filter(read -> read.digest().equals(Digests.of(text)))
                 .map(Roster::revision)
                 .orElse(0L);
+    }
+
+    /** Refuses a roster of other nodes with which this node could not start again. */
+    private static void checkFormat(String roster) {
+        try {
+            long format = JsonObject.parse(roster.getBytes(StandardCharsets.UTF_8), Roster.MAX_BYTES)
+                    .format();
+            if (format > FileFormat.JSON)
+                throw new ClusterException(
+                        Code.INCOMPATIBLE,
+                        "the cluster's " + ROSTER + " has format " + format
+                                + ", but this version of Quorate reads up to format " + FileFormat.JSON
+                                + "; upgrade this node");
+        } catch (Malformed none) {
+            // a cluster that was never changed has no roster
+        }
     }
 
     private static Optional<Roster> parsed(String roster) {

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
@@ -167,7 +168,7 @@ public record Roster(
             list.add(each);
         });
         JsonObject json = new JsonObject()
-                .with("format", 1)
+                .with("format", FileFormat.JSON)
                 .with("config_version", configVersion)
                 .with("digest", digest)
                 .with("revision", revision)
@@ -181,8 +182,7 @@ public record Roster(
 
     /** Reads a text. */
     public static Roster parse(byte[] text) throws Malformed {
-        JsonObject read = JsonObject.parse(text, MAX_BYTES);
-        if (read.number("format", 0, Integer.MAX_VALUE) != 1) throw new Malformed("its format is not 1");
+        JsonObject read = JsonObject.parse(text, MAX_BYTES).upToFormat(FileFormat.JSON);
         TreeMap<Integer, Entry> nodes = new TreeMap<>();
         for (JsonObject each : read.objects("nodes", ClusterConfig.MAX_NODES))
             nodes.put((int) each.number("id", 1, 65_535), entry(each));

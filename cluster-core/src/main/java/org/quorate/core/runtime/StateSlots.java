@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.DurableFiles;
+import org.quorate.core.files.FileFormat;
 
 /**
  * Small values in two files of fixed length. The files stay open and are overwritten alternately, so a write needs
@@ -40,6 +41,12 @@ final class StateSlots implements AutoCloseable {
     static final List<String> FILES = List.of("ringid_state.0", "ringid_state.1");
 
     private static final long MAGIC = 0x51756f7261746531L; // "Quorate1"
+    /**
+     * The last character of {@link #MAGIC}. It is outside the checksum, so beside a valid file, 3, 5 and 9 are taken for
+     * a flipped bit. Later versions skip these numbers.
+     */
+    private static final int FORMAT = 1;
+
     private static final int HEADER_BYTES = 24;
 
     private record Content(long number, SortedMap<String, byte[]> values) {}
@@ -52,20 +59,30 @@ final class StateSlots implements AutoCloseable {
     /**
      * Opens the files in {@code directory}. Creates files that are missing or too short.
      *
-     * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if files exist but none is valid
+     * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if files exist but none is valid, or one has a
+     *     newer format
      */
     StateSlots(Path directory, DurableFiles disk, Set<PosixFilePermission> mode) throws IOException {
         List<@Nullable Content> found = new ArrayList<>();
+        List<Integer> formats = new ArrayList<>();
         boolean fresh = true;
         Content last = null;
         for (String name : FILES) {
             boolean exists = Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
-            Content content = exists ? decode(DurableFiles.read(directory.resolve(name))) : null;
+            byte[] bytes = exists ? DurableFiles.read(directory.resolve(name)) : new byte[0];
+            formats.add(format(bytes));
+            Content content = decode(bytes);
             found.add(content);
             fresh &= !exists;
             if (content == null || (last != null && last.number >= content.number)) continue;
             last = content;
             older = FILES.size() - found.size();
+        }
+        for (int i = 0; i < FILES.size(); i++) {
+            int format = formats.get(i);
+            boolean isFlippedBit = last != null && Integer.bitCount(format ^ FORMAT) == 1;
+            if (format > FORMAT && !isFlippedBit)
+                throw FileFormat.newer(directory.resolve(FILES.get(i)), format, FORMAT);
         }
         if (last == null && !fresh)
             throw new ClusterException(
@@ -140,6 +157,12 @@ final class StateSlots implements AutoCloseable {
             bytes.putShort((short) each.getValue().length).put(each.getValue());
         }
         return bytes.putInt(HEADER_BYTES - 4, checksum(bytes.array(), length)).flip();
+    }
+
+    /** Returns the version that a file names; 0 if it names none. */
+    private static int format(byte[] file) {
+        if (file.length < Long.BYTES || ByteBuffer.wrap(file).getLong() >>> 8 != MAGIC >>> 8) return 0;
+        return Math.max(0, Character.digit(file[7], 10));
     }
 
     private static @Nullable Content decode(byte[] file) {

@@ -67,6 +67,17 @@ class ChangeFilesTest {
         next = committed(NEXT, files(template).roster());
     }
 
+    @Test
+    void aRosterInANewerFormatIsNotTakenFromOtherNodes() throws IOException {
+        ChangeFiles files = files(template);
+        String roster = next.roster().replace("\"format\":1", "\"format\":2");
+        CommittedConfig newer = new CommittedConfig(5, next.author(), NEXT, roster, next.sealedKey());
+        String before = files.read().digest();
+        assertThatThrownBy(() -> files.install(newer)).hasMessageContaining("roster.json has format 2");
+        assertThatThrownBy(() -> files.renew(NEXT, roster, new byte[256])).hasMessageContaining("upgrade this node");
+        assertThat(files.read().digest()).isEqualTo(before);
+    }
+
     /** The configuration {@code text} with another key. */
     private CommittedConfig committed(String text, Roster before) {
         byte[] key = new byte[256];

@@ -23,6 +23,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Ownership;
 import org.quorate.core.json.JsonObject;
@@ -83,12 +84,12 @@ public final class PasswordFile {
      */
     public synchronized void set(char[] password) {
         check(password);
-        CredentialFormat.checkReplaceable(file);
+        FileFormat.check(directory, List.of(NAME));
         write(Verifier.of(password, ITERATIONS, random), List.of());
     }
 
     private void write(Verifier verifier, List<String> users) {
-        byte[] text = verifier.into(new JsonObject().with("format", CredentialFormat.VERSION))
+        byte[] text = verifier.into(new JsonObject().with("format", FileFormat.JSON))
                 .with("authority", authority(directory))
                 .withStrings("usedBy", users)
                 .text();
@@ -114,9 +115,17 @@ public final class PasswordFile {
         }
     }
 
+    /** Returns whether the file names no authority and was written after this cluster's, so it is this cluster's. */
+    static boolean isAdoptable(Path directory, Path file, JsonObject in) throws IOException {
+        Path authority = directory.resolve("ca/ca.pem");
+        return !in.has("authority")
+                && Files.exists(authority)
+                && Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(authority)) > 0;
+    }
+
     /** Deletes the password, so no node can use it to join. */
     public synchronized void clear() {
-        CredentialFormat.checkReplaceable(file);
+        FileFormat.check(directory, List.of(NAME));
         try {
             disk.delete(file);
         } catch (IOException failed) {
@@ -141,8 +150,8 @@ public final class PasswordFile {
         try {
             text = readSmall(file);
             JsonObject in = JsonObject.parse(text);
-            CredentialFormat.check(file, in);
-            boolean adopt = CredentialFormat.isAdoptable(directory, file, in);
+            FileFormat.check(file, in);
+            boolean adopt = isAdoptable(directory, file, in);
             if (!adopt && !in.stringOrEmpty("authority", HASH_CHARS).equals(authority(directory))) {
                 if (!reported)
                     LOG.warn(

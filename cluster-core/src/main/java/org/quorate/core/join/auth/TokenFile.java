@@ -18,6 +18,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
+import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
@@ -126,7 +127,7 @@ public final class TokenFile {
 
     /** Deletes all tokens. */
     public synchronized void clear() {
-        CredentialFormat.checkReplaceable(file);
+        FileFormat.check(directory, List.of(NAME));
         try {
             disk.delete(file);
         } catch (IOException failed) {
@@ -226,8 +227,8 @@ public final class TokenFile {
         try {
             text = PasswordFile.readSmall(file);
             JsonObject in = JsonObject.parse(text);
-            CredentialFormat.check(file, in);
-            boolean adopt = CredentialFormat.isAdoptable(directory, file, in);
+            FileFormat.check(file, in);
+            boolean adopt = PasswordFile.isAdoptable(directory, file, in);
             if (!adopt && !in.stringOrEmpty("authority", 64).equals(PasswordFile.authority(directory))) {
                 if (!reported)
                     LOG.warn(
@@ -250,7 +251,7 @@ public final class TokenFile {
 
     private void write(List<Entry> all) {
         byte[] text = new JsonObject()
-                .with("format", CredentialFormat.VERSION)
+                .with("format", FileFormat.JSON)
                 .with("authority", PasswordFile.authority(directory))
                 .withObjects("tokens", all.stream().map(Entry::json).toList())
                 .text();

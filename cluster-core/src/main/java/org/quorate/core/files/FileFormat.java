@@ -1,0 +1,58 @@
+package org.quorate.core.files;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.json.JsonObject;
+import org.quorate.core.json.JsonObject.Malformed;
+
+/** Refuses the files of newer releases, before they are misread, taken for damaged, or replaced. */
+public final class FileFormat {
+    /** The version of all JSON files in a data directory. */
+    public static final int JSON = 1;
+
+    private static final int MAX_BYTES = 1 << 20;
+
+    private FileFormat() {}
+
+    /** Returns the error for a file in a newer format than {@code known}. */
+    public static ClusterException newer(Path file, long format, int known) {
+        return new ClusterException(
+                Code.DATA_DIR_UNUSABLE,
+                file + " has format " + format + ", but this version of Quorate reads up to format " + known
+                        + "; run the newer version that wrote it");
+    }
+
+    /** Throws a {@link ClusterException} if the content of {@code file} has a newer format. */
+    public static void check(Path file, JsonObject content) throws Malformed {
+        if (content.format() > JSON) throw newer(file, content.format(), JSON);
+    }
+
+    /**
+     * Throws a {@link ClusterException} if one of these JSON files has a newer format. Missing and damaged files are
+     * left to their readers.
+     */
+    public static void check(Path directory, List<String> names) {
+        for (String name : names) {
+            byte[] text = readIfPossible(directory, name);
+            try {
+                if (text.length > 0) check(directory.resolve(name), JsonObject.parse(text, MAX_BYTES));
+            } catch (Malformed damaged) {
+                // not a matter of versions
+            } finally {
+                Arrays.fill(text, (byte) 0);
+            }
+        }
+    }
+
+    private static byte[] readIfPossible(Path directory, String name) {
+        try {
+            return NodeFiles.read(directory, name);
+        } catch (IOException | ClusterException unreadable) {
+            return new byte[0];
+        }
+    }
+}
