@@ -38,7 +38,7 @@ public final class NodeCluster implements ChangeCluster {
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private @Nullable RequestGroup group;
 
-    /** {@code node} has been started. */
+    /** {@code node} has been started, but may not have its first view yet. */
     public NodeCluster(EmbeddedClusterManager node, NodeId self) {
         this.node = node;
         this.store = node.nodeStore().forCluster();
@@ -85,6 +85,7 @@ public final class NodeCluster implements ChangeCluster {
     @Override
     public SortedSet<Integer> online() {
         TreeSet<Integer> online = new TreeSet<>();
+        if (!node.hasView()) return online;
         for (Member member : node.view().members()) online.add(member.id().value());
         return online;
     }
@@ -98,7 +99,7 @@ public final class NodeCluster implements ChangeCluster {
 
     @Override
     public boolean isQuorate() {
-        return node.isQuorate();
+        return node.hasView() && node.isQuorate();
     }
 
     @Override

@@ -223,6 +223,11 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
         }
     }
 
+    /** Returns whether there is a view. Before that, {@link #view} and {@link #quorum} throw. */
+    public boolean hasView() {
+        return events.installed().isDone() && !events.installed().isCompletedExceptionally();
+    }
+
     @Override
     public CompletableFuture<ClusterStatus> status() {
         return life.status();
