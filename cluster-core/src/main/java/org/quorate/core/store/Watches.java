@@ -108,7 +108,7 @@ final class Watches {
                 last = now;
                 // the data of another store may have a lower version
                 if (now.version() < before.version()) call(TreeChange.all(now, path));
-                else callIfChanged(TreeChange.between(before, now, path, next.isEmpty()));
+                else callIfChanged(TreeChange.between(before.entry(path), now, path, next.isEmpty()));
             }
             return false;
         }

@@ -2,10 +2,11 @@ package org.quorate.core.store.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.quorate.StoreEntry;
 
 /**
  * The entries of one directory by name: an immutable hash trie. Each node has up to 32 slots, and each slot contains an
@@ -21,6 +22,10 @@ final class Children {
      */
     private static final int HASH_LEVELS = 6;
 
+    // as on a JVM with a heap below 32 GiB
+    private static final int OBJECT_BYTES = 24;
+    private static final int REFERENCE_BYTES = 4;
+
     private final int bitmap;
     private final Object[] slots; // those whose bit is set
 
@@ -29,59 +34,81 @@ final class Children {
         this.slots = slots;
     }
 
-    /**
-     * Returns the only entry that can have a name, or null if there is none. Its path must be compared, once for all
-     * names of the path.
-     *
-     * @param path contains the name from {@code from} to {@code to}
-     * @param sum of the name's characters; see {@link #sum}
-     */
-    @Nullable
-    StoreEntry candidate(String path, int from, int to, int sum) {
-        int hash = hash(sum);
-        Object slot = slot(bit(path, from, to, hash, 0));
-        for (int level = 1; slot instanceof Children node; level++) slot = node.slot(bit(path, from, to, hash, level));
-        return (StoreEntry) slot;
+    /** An entry, as far as the trie knows it. */
+    abstract static class Named {
+        /** In UTF-8, which needs half as much as a string with a single character outside Latin-1. */
+        final byte[] name;
+
+        private final int hash;
+
+        Named(String name) {
+            this.name = name.getBytes(StandardCharsets.UTF_8);
+            this.hash = hash(name, 0, name.length());
+        }
+
+        Named(Named same) {
+            this.name = same.name;
+            this.hash = same.hash;
+        }
+
+        private boolean hasName(String path, int from, int to) {
+            int same = 0;
+            if (name.length == to - from) while (same < name.length && name[same] == path.charAt(from + same)) same++;
+            if (same == to - from) return same == name.length;
+            return new String(name, StandardCharsets.UTF_8).equals(path.substring(from, to));
+        }
     }
 
-    /** Adds the next character of a name to the sum of the characters before it, which begins with 0. */
-    static int sum(int before, char next) {
-        return 31 * before + next;
+    /** Weighs an entry that differs from that of an older version. */
+    interface Scale {
+        long addedBytes(@Nullable Named before, Named now);
+    }
+
+    /** Returns the entry whose name is in {@code path} from {@code from} to {@code to}, or null. */
+    @Nullable
+    Named get(String path, int from, int to) {
+        int hash = hash(path, from, to);
+        Object slot = this;
+        for (int level = 0; slot instanceof Children node; level++)
+            slot = node.slot(
+                    level < HASH_LEVELS
+                            ? bit(hash, level)
+                            : bit(path.substring(from, to).getBytes(StandardCharsets.UTF_8), level));
+        return slot instanceof Named entry && entry.hash == hash && entry.hasName(path, from, to) ? entry : null;
     }
 
     /** Returns these entries and {@code entry}, which replaces the one of its name. */
-    Children with(StoreEntry entry) {
+    Children with(Named entry) {
         return with(entry, 0);
     }
 
-    private Children with(StoreEntry entry, int level) {
+    private Children with(Named entry, int level) {
         int bit = bit(entry, level);
         Object old = slot(bit);
         if (old instanceof Children node) return replace(bit, node.with(entry, level + 1));
         if (old == null) return insert(bit, entry);
-        if (((StoreEntry) old).path().equals(entry.path())) return replace(bit, entry);
+        if (Arrays.equals(((Named) old).name, entry.name)) return replace(bit, entry);
         return replace(bit, node(old, level + 1).with(entry, level + 1));
     }
 
     /** Returns these entries without {@code entry}, which must be one of them. */
-    Children without(StoreEntry entry) {
+    Children without(Named entry) {
         return without(entry, 0);
     }
 
-    private Children without(StoreEntry entry, int level) {
+    private Children without(Named entry, int level) {
         int bit = bit(entry, level);
         if (!(slot(bit) instanceof Children node)) return remove(bit);
         Children rest = node.without(entry, level + 1);
-        boolean isOneEntry = rest.slots.length == 1 && rest.slots[0] instanceof StoreEntry;
+        boolean isOneEntry = rest.slots.length == 1 && rest.slots[0] instanceof Named;
         return replace(bit, isOneEntry ? rest.slots[0] : rest);
     }
 
-    /** Returns the result of {@code change} for each entry. Names stay the same. */
-    Children map(UnaryOperator<StoreEntry> change) {
-        Object[] changed = new Object[slots.length];
-        for (int i = 0; i < slots.length; i++)
-            changed[i] = slots[i] instanceof Children node ? node.map(change) : change.apply((StoreEntry) slots[i]);
-        return new Children(bitmap, changed);
+    /** Tests the entries until one fails, and returns whether none has. */
+    boolean allMatch(Predicate<Named> test) {
+        for (Object slot : slots)
+            if (!(slot instanceof Children node ? node.allMatch(test) : test.test((Named) slot))) return false;
+        return true;
     }
 
     boolean isEmpty() {
@@ -89,30 +116,18 @@ final class Children {
     }
 
     /** Returns the entries in the order of their names' bytes. */
-    List<StoreEntry> sorted() {
-        List<StoreEntry> entries = new ArrayList<>();
-        addTo(entries);
-        entries.sort(Children::compareNames);
+    List<Named> sorted() {
+        List<Named> entries = new ArrayList<>();
+        forEach(entries::add);
+        entries.sort((one, other) -> Arrays.compareUnsigned(one.name, other.name));
         return entries;
     }
 
-    private void addTo(List<StoreEntry> entries) {
+    void forEach(Consumer<Named> action) {
         for (Object slot : slots) {
-            if (slot instanceof Children node) node.addTo(entries);
-            else entries.add((StoreEntry) slot);
+            if (slot instanceof Children node) node.forEach(action);
+            else action.accept((Named) slot);
         }
-    }
-
-    /** Compares by bytes in UTF-8: like characters, except that surrogates are greater than all others. */
-    private static int compareNames(StoreEntry one, StoreEntry other) {
-        String a = one.path();
-        String b = other.path();
-        int common = Math.min(a.length(), b.length());
-        int at = 0;
-        while (at < common && a.charAt(at) == b.charAt(at)) at++;
-        if (at == common) return a.length() - b.length();
-        int bySurrogate = Boolean.compare(Character.isSurrogate(a.charAt(at)), Character.isSurrogate(b.charAt(at)));
-        return bySurrogate != 0 ? bySurrogate : a.charAt(at) - b.charAt(at);
     }
 
     /** Returns what the slots contain: entries, and other nodes with entries. Must not be changed. */
@@ -121,11 +136,11 @@ final class Children {
     }
 
     /** Reports each name whose entry is not the same object in both. */
-    static void compare(Children before, Children after, Difference<StoreEntry> out) {
+    static void compare(Children before, Children after, Difference<Named> out) {
         compare(before, after, 0, out);
     }
 
-    private static void compare(Children before, Children after, int level, Difference<StoreEntry> out) {
+    private static void compare(Children before, Children after, int level, Difference<Named> out) {
         for (int bits = before.bitmap | after.bitmap; bits != 0; bits &= bits - 1) {
             int bit = Integer.lowestOneBit(bits);
             Object old = before.slot(bit);
@@ -133,21 +148,50 @@ final class Children {
             if (old == now) continue;
             if (old instanceof Children || now instanceof Children) {
                 compare(node(old, level + 1), node(now, level + 1), level + 1, out);
-            } else if (old instanceof StoreEntry a
-                    && now instanceof StoreEntry b
-                    && !a.path().equals(b.path())) {
+            } else if (old instanceof Named a
+                    && now instanceof Named b
+                    && !Arrays.equals(a.name, b.name)) {
                 out.accept(a, null);
                 out.accept(null, b);
             } else {
-                out.accept((StoreEntry) old, (StoreEntry) now);
+                out.accept((Named) old, (Named) now);
             }
         }
+    }
+
+    /** Returns how much heap these entries need in addition to {@code before}. Does not look at what they share. */
+    long addedBytes(Children before, Scale scale) {
+        return addedBytes(before, 0, scale);
+    }
+
+    private long addedBytes(Children before, int level, Scale scale) {
+        if (this == before || this == EMPTY) return 0;
+        long bytes = OBJECT_BYTES + arrayBytes(REFERENCE_BYTES * slots.length);
+        int index = 0;
+        for (int bits = bitmap; bits != 0; bits &= bits - 1, index++) {
+            Object now = slots[index];
+            Object old = before.bitmap == bitmap ? before.slots[index] : before.slot(Integer.lowestOneBit(bits));
+            if (old == now) continue;
+            if (now instanceof Children node) {
+                bytes += node.addedBytes(node(old, level + 1), level + 1, scale);
+            } else {
+                for (int below = level + 1; old instanceof Children node; below++)
+                    old = node.slot(bit((Named) now, below));
+                bytes += scale.addedBytes((Named) old, (Named) now);
+            }
+        }
+        return bytes;
+    }
+
+    /** Returns the heap of an array with a content of {@code bytes}. */
+    static long arrayBytes(int bytes) {
+        return (16L + bytes + 7) & -8;
     }
 
     /** Returns the content of a slot as a node of {@code level}. */
     private static Children node(@Nullable Object slot, int level) {
         if (slot == null) return EMPTY;
-        return slot instanceof Children node ? node : EMPTY.with((StoreEntry) slot, level);
+        return slot instanceof Children node ? node : EMPTY.with((Named) slot, level);
     }
 
     private @Nullable Object slot(int bit) {
@@ -164,7 +208,7 @@ final class Children {
         return new Children(bitmap, copy);
     }
 
-    private Children insert(int bit, StoreEntry entry) {
+    private Children insert(int bit, Named entry) {
         int index = index(bit);
         Object[] copy = new Object[slots.length + 1];
         System.arraycopy(slots, 0, copy, 0, index);
@@ -181,22 +225,22 @@ final class Children {
         return new Children(bitmap & ~bit, copy);
     }
 
-    private static int bit(StoreEntry entry, int level) {
-        String path = entry.path();
-        int from = path.lastIndexOf('/') + 1;
-        int sum = 0;
-        for (int i = from; i < path.length(); i++) sum = sum(sum, path.charAt(i));
-        return bit(path, from, path.length(), hash(sum), level);
+    /** Returns the bit of the slot for an entry in a node of {@code level}. */
+    private static int bit(Named entry, int level) {
+        return level < HASH_LEVELS ? bit(entry.hash, level) : bit(entry.name, level);
     }
 
-    /** Returns the bit of the slot for a name in a node of {@code level}. */
-    private static int bit(String path, int from, int to, int hash, int level) {
-        if (level < HASH_LEVELS) return 1 << (hash >>> (5 * level));
-        byte[] name = path.substring(from, to).getBytes(StandardCharsets.UTF_8);
+    private static int bit(int hash, int level) {
+        return 1 << (hash >>> (5 * level));
+    }
+
+    private static int bit(byte[] name, int level) {
         return 1 << Digest.sha256().digest(name)[level - HASH_LEVELS];
     }
 
-    private static int hash(int sum) {
+    private static int hash(String path, int from, int to) {
+        int sum = 0;
+        for (int i = from; i < to; i++) sum = 31 * sum + path.charAt(i);
         int hash = sum * 0x9E3779B9; // spreads the last characters over all bits
         return hash ^ hash >>> 15;
     }

@@ -1,6 +1,7 @@
 package org.quorate.core.store.tree;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -8,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterStore;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
+import org.quorate.engine.BrokenInvariantException;
 
 /** One version of the store. Immutable; shares all unchanged entries with the version before it. */
 public final class Tree implements StoreSnapshot {
     /** A new store. */
-    public static final Tree EMPTY = new Tree(TreeEntry.ROOT, 0, 0, Digest.ZERO, TreeLimits.DEFAULT);
+    public static final Tree EMPTY = new Tree(Inode.ROOT, 0, 0, Digest.ZERO, TreeLimits.DEFAULT, 0);
 
     /** The directory of the sessions, locks and services. */
     public static final String LEASES = ClusterStore.CLUSTER + "/leases";
@@ -20,18 +22,27 @@ public final class Tree implements StoreSnapshot {
     /** The directory with an entry for each lock that is held. */
     public static final String HELD = LEASES + "/held";
 
-    private final TreeEntry root;
+    private static final int OBJECT_BYTES = 96; // with its digest
+
+    private final Inode root;
+    /** Invariant: neither count is negative, and there are no bytes without entries. */
     private final int entries;
+
     private final long bytes;
     private final Digest digest;
     private final TreeLimits limits;
+    private final long addedBytes;
 
-    Tree(TreeEntry root, int entries, long bytes, Digest digest, TreeLimits limits) {
+    Tree(Inode root, int entries, long bytes, Digest digest, TreeLimits limits, long addedBytes) {
+        if (entries < 0 || bytes < 0 || (entries == 0 && bytes > 0))
+            throw new BrokenInvariantException(
+                    "version " + root.version + " of the store counts " + entries + " entries and " + bytes + " bytes");
         this.root = root;
         this.entries = entries;
         this.bytes = bytes;
         this.digest = digest;
         this.limits = limits;
+        this.addedBytes = OBJECT_BYTES + addedBytes;
     }
 
     /**
@@ -41,50 +52,77 @@ public final class Tree implements StoreSnapshot {
      * @param path an entry, or empty for everything
      */
     public static void compare(Tree before, Tree after, String path, Difference<TreeEntry> out) {
-        if (path.isEmpty()) compare(before.root, after.root, out);
-        else compare(before.root.find(path), after.root.find(path), out);
+        compare(before.entry(path), after.entry(path), out);
     }
 
-    private static void compare(@Nullable TreeEntry before, @Nullable TreeEntry after, Difference<TreeEntry> out) {
-        if (before == after) return;
+    /** Same, for the entries of one path in two versions. Null stands for a missing one. */
+    public static void compare(@Nullable TreeEntry before, @Nullable TreeEntry after, Difference<TreeEntry> out) {
+        TreeEntry any = after == null ? before : after;
+        if (any == null || (before != null && after != null && before.inode() == after.inode())) return;
         if (before == null || after == null || !before.digest().equals(after.digest())) out.accept(before, after);
+        if (childrenOf(before) == childrenOf(after)) return;
+        Location directory = any.location();
         Children.compare(
-                childrenOf(before), childrenOf(after), (old, now) -> compare((TreeEntry) old, (TreeEntry) now, out));
+                childrenOf(before),
+                childrenOf(after),
+                (old, now) -> compare(entry(directory, old), entry(directory, now), out));
     }
 
     private static Children childrenOf(@Nullable TreeEntry entry) {
-        return entry == null ? Children.EMPTY : entry.children();
+        return entry == null ? Children.EMPTY : entry.inode().children;
+    }
+
+    private static @Nullable TreeEntry entry(Location directory, Children.@Nullable Named inode) {
+        return inode == null ? null : new TreeEntry(directory, (Inode) inode);
+    }
+
+    /** Returns the entry at a path, or null. The empty path is that of the root. */
+    public @Nullable TreeEntry entry(String path) {
+        Inode inode = path.isEmpty() ? root : root.find(path);
+        return inode == null ? null : new TreeEntry(path, inode);
     }
 
     @Override
     public long version() {
-        return root.version();
+        return root.version;
     }
 
     /** Returns the time of the last change. */
     public Instant time() {
-        return root.time();
+        return root().time();
     }
 
     @Override
     public Optional<StoreEntry> get(String path) {
-        return Optional.ofNullable(root.find(path));
+        Inode inode = root.find(path);
+        return inode == null ? Optional.empty() : Optional.of(new TreeEntry(path, inode));
     }
 
     @Override
     public List<StoreEntry> list(String directory) {
-        TreeEntry entry = directory.isEmpty() ? root : root.find(directory);
-        return entry == null ? List.of() : entry.children().sorted();
+        TreeEntry entry = entry(directory);
+        if (entry == null) return List.of();
+        Location location = entry.location();
+        List<StoreEntry> entries = new ArrayList<>();
+        for (Children.Named each : entry.inode().children.sorted()) entries.add(new TreeEntry(location, (Inode) each));
+        return entries;
     }
 
     @Override
     public Stream<StoreEntry> walk(String directory) {
-        return list(directory).stream().flatMap(entry -> Stream.concat(Stream.of(entry), walk(entry.path())));
+        return list(directory).stream()
+                .flatMap(entry ->
+                        entry.isDirectory() ? Stream.concat(Stream.of(entry), walk(entry.path())) : Stream.of(entry));
     }
 
     /** Returns the root, whose version, time and writer are those of the last change. */
     public TreeEntry root() {
-        return root;
+        return new TreeEntry("", root);
+    }
+
+    /** Returns how much heap this version needs in addition to the one from which it was made, in bytes. */
+    public long addedBytes() {
+        return addedBytes;
     }
 
     /** Returns the number of files and directories, without the root. */

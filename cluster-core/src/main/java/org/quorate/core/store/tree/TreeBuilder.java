@@ -1,20 +1,26 @@
 package org.quorate.core.store.tree;
 
-import java.util.Iterator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.internal.StorePath;
 
 /** Builds a tree from entries, beginning with an existing tree. Not thread-safe. */
 public final class TreeBuilder {
-    private TreeEntry root;
+    private final Inode first;
+    /** The entries of {@link #first} that were moved, by id. */
+    private final Map<Long, Inode> moved = new HashMap<>();
+
+    private Inode root;
     private int entries;
     private long bytes;
     private Digest digest;
 
     /** Begins with the entries of {@code tree}. */
     public TreeBuilder(Tree tree) {
-        root = tree.root();
+        first = tree.root().inode();
+        root = first;
         entries = tree.entries();
         bytes = tree.bytes();
         digest = tree.digest();
@@ -28,16 +34,17 @@ public final class TreeBuilder {
      */
     public boolean add(String path, long id, long version, int writer, int seconds, byte @Nullable [] value) {
         int slash = path.lastIndexOf('/');
-        TreeEntry directory = slash < 0 ? root : find(path.substring(0, slash));
+        Inode directory = slash < 0 ? root : find(path.substring(0, slash));
         if (directory == null || !directory.isDirectory() || !StorePath.isValid(path) || find(path) != null)
             return false;
-        put(TreeEntry.of(path, id, directory.id(), version, writer, seconds, value));
+        put(path, Inode.of(path, id, directory.id, version, writer, seconds, value));
         return true;
     }
 
     /** Returns the finished tree. */
     public Tree build(long version, int writer, int seconds, TreeLimits limits) {
-        return new Tree(root.asRoot(version, writer, seconds), entries, bytes, digest, limits);
+        Inode finished = root.asRoot(version, writer, seconds);
+        return new Tree(finished, entries, bytes, digest, limits, finished.addedBytes(first, moved));
     }
 
     int entries() {
@@ -49,51 +56,58 @@ public final class TreeBuilder {
     }
 
     @Nullable
-    TreeEntry find(String path) {
+    Inode find(String path) {
         return root.find(path);
     }
 
     /** Returns the id of the directory that contains {@code path}, which must exist. */
     long parentId(String path) {
         int slash = path.lastIndexOf('/');
-        return slash < 0
-                ? root.id()
-                : Objects.requireNonNull(find(path.substring(0, slash))).id();
+        return slash < 0 ? root.id : Objects.requireNonNull(find(path.substring(0, slash))).id;
     }
 
-    /** Puts an entry, and everything below it, into its directory, which must exist. Replaces the one of its name. */
-    void put(TreeEntry entry) {
-        TreeEntry old = find(entry.path());
-        if (old != null) count(old, false);
+    /**
+     * Puts an entry into its directory, which must exist. Replaces the one of its name. What is below the entry must
+     * come from {@link #lift}.
+     */
+    void put(String path, Inode entry) {
+        Inode old = find(path);
+        if (old != null) subtractAll(old);
         count(entry, true);
-        root = change(root, entry, true);
+        root = change(root, path, 0, entry, true);
     }
 
     /** Removes an entry and everything below it. */
-    void remove(TreeEntry entry) {
+    void remove(String path, Inode entry) {
+        subtractAll(entry);
+        root = change(root, path, 0, entry, false);
+    }
+
+    /** Removes an entry that is then {@link #put} at another path. What is below it stays in the counts. */
+    void lift(String path, Inode entry) {
+        Inode original = first.find(path);
+        if (original != null) moved.putIfAbsent(entry.id, original);
         count(entry, false);
-        root = change(root, entry, false);
+        root = change(root, path, 0, entry, false);
     }
 
-    private void count(TreeEntry entry, boolean isAdded) {
-        countOne(entry, isAdded);
-        if (entry.children().isEmpty()) return;
-        for (Iterator<TreeEntry> below = new TreeWalk(entry); below.hasNext(); ) countOne(below.next(), isAdded);
+    private void subtractAll(Inode entry) {
+        count(entry, false);
+        if (!entry.children.isEmpty()) entry.children.forEach(each -> subtractAll((Inode) each));
     }
 
-    private void countOne(TreeEntry entry, boolean isAdded) {
+    private void count(Inode entry, boolean isAdded) {
         entries += isAdded ? 1 : -1;
         bytes += isAdded ? entry.size() : -entry.size();
-        digest = isAdded ? digest.plus(entry.digest()) : digest.minus(entry.digest());
+        digest = isAdded ? digest.plus(entry.digest) : digest.minus(entry.digest);
     }
 
-    /** Returns {@code directory} with {@code entry}, which is in it or in a directory below it, or without it. */
-    private TreeEntry change(TreeEntry directory, TreeEntry entry, boolean isAdded) {
-        Children children = directory.children();
-        int slash = entry.path()
-                .indexOf('/', directory.path().isEmpty() ? 0 : directory.path().length() + 1);
+    /** Returns {@code directory} with or without {@code entry}, whose path below it begins at {@code from}. */
+    private static Inode change(Inode directory, String path, int from, Inode entry, boolean isAdded) {
+        Children children = directory.children;
+        int slash = path.indexOf('/', from);
         if (slash < 0) return directory.with(isAdded ? children.with(entry) : children.without(entry));
-        TreeEntry next = Objects.requireNonNull(find(entry.path().substring(0, slash)));
-        return directory.with(children.with(change(next, entry, isAdded)));
+        Inode next = Objects.requireNonNull(directory.child(path, from, slash));
+        return directory.with(children.with(change(next, path, slash + 1, entry, isAdded)));
     }
 }

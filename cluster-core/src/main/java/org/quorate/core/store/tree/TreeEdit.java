@@ -1,5 +1,6 @@
 package org.quorate.core.store.tree;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
@@ -54,8 +55,7 @@ public final class TreeEdit {
      */
     public static Outcome apply(Tree before, TreeCommand command, long timeMillis, int writer) {
         for (Condition condition : command.conditions()) {
-            TreeEntry entry =
-                    condition.path().isEmpty() ? before.root() : before.root().find(condition.path());
+            TreeEntry entry = before.entry(condition.path());
             long found = entry == null ? 0 : entry.version();
             if (condition.version() == Condition.HELD ? found == 0 : found != condition.version())
                 return conflict(condition, found);
@@ -76,10 +76,10 @@ public final class TreeEdit {
 
     /** Returns the same version without sessions, locks and services, which mean nothing in a backup. */
     public static Tree withoutLeases(Tree all) {
-        TreeEntry leases = all.root().find(Tree.LEASES);
+        TreeEntry leases = all.entry(Tree.LEASES);
         if (leases == null) return all;
         TreeBuilder tree = new TreeBuilder(all);
-        tree.remove(leases);
+        tree.remove(Tree.LEASES, leases.inode());
         return tree.build(all.version(), all.root().writerId(), all.root().seconds(), all.limits());
     }
 
@@ -88,18 +88,19 @@ public final class TreeEdit {
         int seconds = (int) Math.max(last, Math.min(Math.floorDiv(timeMillis, 1000), MAX_SECONDS));
         TreeEdit edit = new TreeEdit(before, 1, writer, seconds);
         Outcome outcome = steps.apply(edit);
-        if (edit.created <= 1) return outcome;
-        return steps.apply(new TreeEdit(before, edit.created, writer, seconds)); // now the version is known
+        int created = edit.created;
+        if (created <= 1 || outcome instanceof Refused) return outcome;
+        return steps.apply(new TreeEdit(before, created, writer, seconds)); // now the version is known
     }
 
     /** Returns the tree without the values below {@link ClusterStore#EPHEMERAL} that {@code nodes} have written. */
     public static Tree withoutEphemeral(Tree before, Set<NodeId> nodes) {
-        TreeEntry ephemeral = before.root().find(ClusterStore.EPHEMERAL);
+        TreeEntry ephemeral = before.entry(ClusterStore.EPHEMERAL);
         if (ephemeral == null) return before;
         TreeBuilder tree = new TreeBuilder(before);
         for (Iterator<TreeEntry> below = new TreeWalk(ephemeral); below.hasNext(); ) {
             TreeEntry entry = below.next();
-            if (!entry.isDirectory() && entry.writer().filter(nodes::contains).isPresent()) tree.remove(entry);
+            if (!entry.isDirectory() && entry.writer().filter(nodes::contains).isPresent()) tree.remove(entry.path(), entry.inode());
         }
         if (tree.entries() == before.entries()) return before;
         return tree.build(before.version() + 1, 0, before.root().seconds(), before.limits());
@@ -150,15 +151,15 @@ public final class TreeEdit {
     }
 
     private @Nullable Refused put(String path, byte[] value) {
-        TreeEntry old = tree.find(path);
+        Inode old = tree.find(path);
         if (old == null) return create(path, value);
         if (old.isDirectory()) return refused(Code.CONFLICT, path, "is a directory");
-        tree.put(TreeEntry.of(path, old.id(), old.parent(), version, writer, seconds, value));
+        tree.put(path, Inode.of(path, old.id, old.parent, version, writer, seconds, value));
         return null;
     }
 
     private @Nullable Refused createDirectory(String path) {
-        TreeEntry old = tree.find(path);
+        Inode old = tree.find(path);
         if (old != null) return old.isDirectory() ? null : refused(Code.CONFLICT, path, "is not a directory");
         return create(path, null);
     }
@@ -168,7 +169,7 @@ public final class TreeEdit {
         Refused refused = createDirectoryOf(path);
         if (refused != null) return refused;
         long id = before.version() + ++created;
-        tree.put(TreeEntry.of(path, id, tree.parentId(path), version, writer, seconds, value));
+        tree.put(path, Inode.of(path, id, tree.parentId(path), version, writer, seconds, value));
         return null;
     }
 
@@ -178,25 +179,39 @@ public final class TreeEdit {
     }
 
     private @Nullable Refused delete(String path) {
-        TreeEntry entry = tree.find(path);
+        Inode entry = tree.find(path);
         if (entry == null) return refused(Code.NOT_FOUND, path, "does not exist");
-        tree.remove(entry);
+        tree.remove(path, entry);
         return null;
     }
 
     private @Nullable Refused move(String from, String to) {
-        TreeEntry entry = tree.find(from);
+        Inode entry = tree.find(from);
         if (entry == null) return refused(Code.NOT_FOUND, from, "does not exist");
-        tree.remove(entry);
+        tree.lift(from, entry);
         Refused refused = createDirectoryOf(to);
         if (refused != null) return refused;
-        TreeEntry moved = entry.moved(to, tree.parentId(to), version, writer, seconds);
-        for (Iterator<TreeEntry> below = new TreeWalk(moved); below.hasNext(); ) {
-            String path = below.next().path();
-            if (!StorePath.isValid(path)) return refused(Code.CONFLICT, path, "would be too long a path");
-        }
-        tree.put(moved);
+        Inode moved = entry.moved(to, tree.parentId(to), version, writer, seconds);
+        boolean isLonger = bytes(to) > bytes(from) || names(to) > names(from);
+        if (isLonger && !moved.fits(StorePath.MAX_BYTES - bytes(to), StorePath.MAX_DEPTH - names(to)))
+            return refused(Code.CONFLICT, firstInvalidPath(new TreeEntry(to, moved)), "would be too long a path");
+        tree.put(to, moved);
         return null;
+    }
+
+    private static int bytes(String path) {
+        return path.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private static int names(String path) {
+        return 1 + (int) path.chars().filter(each -> each == '/').count();
+    }
+
+    private static String firstInvalidPath(TreeEntry directory) {
+        Iterator<TreeEntry> below = new TreeWalk(directory);
+        String path = below.next().path();
+        while (StorePath.isValid(path)) path = below.next().path();
+        return path;
     }
 
     private static Refused refused(Code code, String path, String problem) {

@@ -7,179 +7,97 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
 import org.quorate.StoreEntry;
 
-/**
- * A file or directory of a {@link Tree}. Immutable; a directory shares its unchanged entries with the version before.
- */
+/** A file or directory of a {@link Tree} with its path, for readers. Immutable; created whenever it is looked up. */
 public final class TreeEntry implements StoreEntry {
-    /** The root of an empty tree. */
-    static final TreeEntry ROOT = new TreeEntry("", 0, 0, 0, 0, 0, null, Children.EMPTY, Digest.ZERO);
-
     private static final byte[] NO_VALUE = {};
 
-    private final String path;
-    private final long id;
-    private final long parent;
-    private final long version;
-    private final int writer;
-    private final int seconds;
-    private final byte @Nullable [] value;
-    private final Children children;
-    private final Digest digest;
+    private final Inode inode;
+    /** Null if the path is made from {@link #directory} on demand: all paths together can be larger than the heap. */
+    private final @Nullable String path;
 
-    private TreeEntry(
-            String path,
-            long id,
-            long parent,
-            long version,
-            int writer,
-            int seconds,
-            byte @Nullable [] value,
-            Children children,
-            Digest digest) {
+    private final Location directory;
+
+    TreeEntry(String path, Inode inode) {
+        this.inode = inode;
         this.path = path;
-        this.id = id;
-        this.parent = parent;
-        this.version = version;
-        this.writer = writer;
-        this.seconds = seconds;
-        this.value = value;
-        this.children = children;
-        this.digest = digest;
+        this.directory = Location.ROOT;
     }
 
-    /**
-     * Creates a file, or an empty directory.
-     *
-     * @param id unique in the store, and never used again
-     * @param parent the id of its directory; 0 for the root
-     * @param writer the id of a node, unsigned
-     * @param seconds since 1970, unsigned
-     * @param value null for a directory; must not be changed
-     */
-    static TreeEntry of(
-            String path, long id, long parent, long version, int writer, int seconds, byte @Nullable [] value) {
-        Digest digest = Digest.of(id, version, writer, seconds, parent, name(path), value);
-        return new TreeEntry(path, id, parent, version, writer, seconds, value, Children.EMPTY, digest);
+    TreeEntry(Location directory, Inode inode) {
+        this.inode = inode;
+        this.path = null;
+        this.directory = directory;
     }
 
-    /** Returns this directory as the root of another version of the store. */
-    TreeEntry asRoot(long newVersion, int newWriter, int newSeconds) {
-        return new TreeEntry("", 0, 0, newVersion, newWriter, newSeconds, null, children, Digest.ZERO);
+    Inode inode() {
+        return inode;
     }
 
-    /** Returns this directory with other entries. */
-    TreeEntry with(Children newChildren) {
-        return new TreeEntry(path, id, parent, version, writer, seconds, value, newChildren, digest);
-    }
-
-    /** Returns this entry, with everything below it, after a move to another path. */
-    TreeEntry moved(String newPath, long newParent, long newVersion, int newWriter, int newSeconds) {
-        return of(newPath, id, newParent, newVersion, newWriter, newSeconds, value)
-                .with(childrenAt(newPath));
-    }
-
-    /** Returns the entries of this directory after its path has changed. Nothing else changes in them. */
-    private Children childrenAt(String newPath) {
-        return children.map(each -> {
-            TreeEntry child = (TreeEntry) each;
-            String childPath = newPath + child.path.substring(path.length());
-            return new TreeEntry(
-                    childPath,
-                    child.id,
-                    id,
-                    child.version,
-                    child.writer,
-                    child.seconds,
-                    child.value,
-                    child.childrenAt(childPath),
-                    child.digest);
-        });
-    }
-
-    /** Returns the entry at a path below this root, or null. */
-    @Nullable
-    TreeEntry find(String wanted) {
-        TreeEntry entry = this;
-        int from = 0;
-        int sum = 0;
-        for (int i = 0; i <= wanted.length(); i++) {
-            char next = i < wanted.length() ? wanted.charAt(i) : '/';
-            if (next != '/') {
-                sum = Children.sum(sum, next);
-                continue;
-            }
-            entry = (TreeEntry) entry.children.candidate(wanted, from, i, sum);
-            if (entry == null) return null;
-            from = i + 1;
-            sum = 0;
-        }
-        return entry.path.equals(wanted) ? entry : null;
-    }
-
-    private static String name(String path) {
-        return path.substring(path.lastIndexOf('/') + 1);
+    Location location() {
+        return path == null ? directory.resolve(inode.name) : Location.of(path);
     }
 
     @Override
     public String path() {
-        return path;
+        return path == null ? location().toString() : path;
     }
 
     @Override
     public String name() {
-        return name(path);
+        return new String(inode.name, StandardCharsets.UTF_8);
     }
 
     @Override
     public boolean isDirectory() {
-        return value == null;
+        return inode.isDirectory();
     }
 
     /** Returns the id, which stays the same when the entry is changed or moved. */
     public long id() {
-        return id;
+        return inode.id;
     }
 
     /** Returns the id of the directory that contains this entry; 0 for the root. */
     public long parent() {
-        return parent;
+        return inode.parent;
     }
 
     @Override
     public long version() {
-        return version;
+        return inode.version;
     }
 
     /** Returns the time of the last change in seconds since 1970, unsigned. */
     public int seconds() {
-        return seconds;
+        return inode.seconds;
     }
 
     @Override
     public Instant time() {
-        return Instant.ofEpochSecond(Integer.toUnsignedLong(seconds));
+        return Instant.ofEpochSecond(Integer.toUnsignedLong(inode.seconds));
     }
 
     /**
      * Returns the id of the node that last changed this entry, unsigned. In files of pmxcfs it can be 0 or too large.
      */
     public int writerId() {
-        return writer;
+        return inode.writer;
     }
 
     @Override
     public Optional<NodeId> writer() {
+        int writer = inode.writer;
         return writer < 1 || writer > NodeId.MAX ? Optional.empty() : Optional.of(NodeId.of(writer));
     }
 
     @Override
     public int size() {
-        return value == null ? 0 : value.length;
+        return inode.size();
     }
 
     @Override
     public byte[] value() {
-        return value == null ? NO_VALUE : value.clone();
+        return sharedValue().clone();
     }
 
     @Override
@@ -189,22 +107,28 @@ public final class TreeEntry implements StoreEntry {
 
     /** Returns the value itself, which must not be changed; empty for a directory. */
     public byte[] sharedValue() {
-        return value == null ? NO_VALUE : value;
-    }
-
-    /** Returns the entries of this directory; none for a file. */
-    Children children() {
-        return children;
+        return inode.value == null ? NO_VALUE : inode.value;
     }
 
     /** Returns the digest of this entry alone, with its name and the id of its directory; zero for the root. */
     public Digest digest() {
-        return digest;
+        return inode.digest;
+    }
+
+    /** An entry is equal in all versions in which it, and everything below it, is unchanged. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TreeEntry entry && inode == entry.inode && path().equals(entry.path());
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(inode.id);
     }
 
     /** Returns the path. */
     @Override
     public String toString() {
-        return path;
+        return path();
     }
 }

@@ -6,14 +6,18 @@ import java.util.Iterator;
 
 /** Goes through everything below a directory, each directory before its entries, otherwise in no useful order. */
 final class TreeWalk implements Iterator<TreeEntry> {
-    private final Deque<Object> waiting = new ArrayDeque<>(); // entries, and non-empty nodes of Children
+    /** An entry of {@code directory}, or a non-empty node of its {@link Children}. */
+    private record Slot(Location directory, Object content) {}
+
+    private final Deque<Slot> waiting = new ArrayDeque<>();
 
     TreeWalk(TreeEntry directory) {
         addChildren(directory);
     }
 
     private void addChildren(TreeEntry directory) {
-        if (!directory.children().isEmpty()) waiting.push(directory.children());
+        Children children = directory.inode().children;
+        if (!children.isEmpty()) waiting.push(new Slot(directory.location(), children));
     }
 
     @Override
@@ -23,12 +27,12 @@ final class TreeWalk implements Iterator<TreeEntry> {
 
     @Override
     public TreeEntry next() {
-        Object next = waiting.pop();
-        while (next instanceof Children node) {
-            for (Object slot : node.slots()) waiting.push(slot);
+        Slot next = waiting.pop();
+        while (next.content instanceof Children node) {
+            for (Object slot : node.slots()) waiting.push(new Slot(next.directory, slot));
             next = waiting.pop();
         }
-        TreeEntry entry = (TreeEntry) next;
+        TreeEntry entry = new TreeEntry(next.directory, (Inode) next.content);
         addChildren(entry);
         return entry;
     }

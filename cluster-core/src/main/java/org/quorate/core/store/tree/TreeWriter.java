@@ -54,8 +54,9 @@ public final class TreeWriter {
 
     private static ByteBuffer encode(TreeEntry entry) {
         byte[] value = entry.sharedValue();
-        ByteBuffer out = Fields.allocate(Integer.BYTES + Fields.maxBytes(entry.path()) + ENTRY_BYTES + value.length);
-        Fields.putPath(out.position(Integer.BYTES), entry.path());
+        String path = entry.path();
+        ByteBuffer out = Fields.allocate(Integer.BYTES + Fields.maxBytes(path) + ENTRY_BYTES + value.length);
+        Fields.putPath(out.position(Integer.BYTES), path);
         out.putLong(entry.id())
                 .putLong(entry.version())
                 .putInt(entry.seconds())

@@ -56,7 +56,7 @@ class TreeModelTest {
     private static List<String> lines(Tree tree) {
         List<String> lines = new ArrayList<>();
         entries(tree).forEach((path, entry) -> {
-            assertThat(tree.get(path)).containsSame(entry);
+            assertThat(tree.get(path)).contains(entry);
             lines.add(NaiveTree.line(
                     path,
                     entry.id(),
@@ -82,7 +82,7 @@ class TreeModelTest {
         Map<String, TreeEntry> changed = entries(before);
         Tree.compare(before, after, "", (old, now) -> {
             String path = (old == null ? now : old).path();
-            assertThat(changed.get(path)).isSameAs(old);
+            assertThat(changed.get(path)).isEqualTo(old);
             if (now == null) changed.remove(path);
             else changed.put(path, now);
             if (old != null && now != null) assertThat(old.digest()).isNotEqualTo(now.digest());
