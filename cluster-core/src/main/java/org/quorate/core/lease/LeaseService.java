@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.FenceListener;
@@ -39,6 +40,7 @@ import org.quorate.core.store.LeaseDriver;
 import org.quorate.core.store.StoreService;
 import org.quorate.core.store.lease.LeaseEffect;
 import org.quorate.core.store.lease.LeaseEngine;
+import org.quorate.core.store.lease.LeaseTable;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.StorePath;
 import org.slf4j.Logger;
@@ -111,13 +113,23 @@ public final class LeaseService implements NodeLeases, LockService {
 
     @Override
     public CompletableFuture<Lease> acquire(String name, LockOptions options) {
-        LocalLease lease = leases.request(checked(name), requireNonNull(options), false, Optional.empty());
-        return handOver(lease, lease.granted, lease);
+        return request(name, options, false, lease -> handOver(lease, lease.granted, lease));
+    }
+
+    private <T> CompletableFuture<T> request(
+            String name, LockOptions options, boolean isTry, Function<LocalLease, CompletableFuture<T>> result) {
+        checked(name);
+        requireNonNull(options);
+        return workers.unlessBacklog(
+                LeaseTable.MAX_CLAIMS, () -> result.apply(leases.request(name, options, isTry, Optional.empty())));
     }
 
     @Override
     public CompletableFuture<Optional<Lease>> tryAcquire(String name, LockOptions options) {
-        LocalLease lease = leases.request(checked(name), requireNonNull(options), true, Optional.empty());
+        return request(name, options, true, this::tried);
+    }
+
+    private CompletableFuture<Optional<Lease>> tried(LocalLease lease) {
         CompletableFuture<Optional<Lease>> result = lease.granted.handle((held, failure) -> {
             if (failure == null) return Optional.of(held);
             if (failure instanceof ClusterException why && why.code() == Code.REFUSED) return Optional.empty();
@@ -174,7 +186,7 @@ public final class LeaseService implements NodeLeases, LockService {
 
     @Override
     public CompletableFuture<LockStatus> status() {
-        return workers.publish(queries.read(engine -> new LockStatus(
+        return workers.request(() -> queries.read(engine -> new LockStatus(
                 Duration.ofNanos(engine.times().leaseNanos()),
                 engine.renewalAge(driver.loop().nowNanos()),
                 engine.report().locks().stream()

@@ -129,7 +129,7 @@ final class LocalLease implements Lease {
 
     @Override
     public CompletableFuture<Void> verify() {
-        return workers.publish(owner.verify(this));
+        return workers.request(() -> owner.verify(this));
     }
 
     @Override

@@ -24,7 +24,7 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
 
     @Override
     public CompletableFuture<ServiceStatus> status() {
-        return workers.publish(read());
+        return workers.request(this::read);
     }
 
     private CompletableFuture<ServiceStatus> read() {
@@ -34,7 +34,7 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
     @Override
     public CompletableFuture<Void> move(String service, String target) {
         LeaseCommand move = new LeaseCommand.Move(StorePath.entry(service), target);
-        return workers.publish(submitFor(target, move)
+        return workers.request(() -> submitFor(target, move)
                 .thenCompose(begun -> queries.readWhen(
                         table -> !table.isUnderWay(service),
                         MOVE_TIMEOUT,
@@ -56,14 +56,14 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
 
     @Override
     public CompletableFuture<Void> reset(String service) {
-        return workers.publish(store.submit(new LeaseCommand.Reset(StorePath.entry(service))));
+        return workers.request(() -> store.submit(new LeaseCommand.Reset(StorePath.entry(service))));
     }
 
     @Override
     public CompletableFuture<Void> setMaintenance(String name, boolean on) {
         LeaseCommand command = new LeaseCommand.Maintain(name, on);
         // a node may have been removed during its maintenance
-        return workers.publish(read().thenCompose(
+        return workers.request(() -> read().thenCompose(
                         now -> now.maintenance().contains(name) ? store.submit(command) : submitFor(name, command)));
     }
 
@@ -81,7 +81,7 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
     public CompletableFuture<Void> freeze(Duration time) {
         LeaseCommand freeze = new LeaseCommand.Freeze(
                 LeaseSettings.checked("the freeze", time).toNanos());
-        return workers.publish(store.submit(freeze)
+        return workers.request(() -> store.submit(freeze)
                 .thenCompose(begun -> queries.readWhen(
                         LeaseReport::isFreezeInForce,
                         ClusterStore.DEFAULT_TIMEOUT,
@@ -95,6 +95,6 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
 
     @Override
     public CompletableFuture<Void> thaw() {
-        return workers.publish(store.submit(new LeaseCommand.Freeze(0)));
+        return workers.request(() -> store.submit(new LeaseCommand.Freeze(0)));
     }
 }

@@ -6,8 +6,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.runtime.Callbacks;
+import org.quorate.core.runtime.PendingRequests;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +24,9 @@ final class Workers implements Executor {
     private final Callbacks callbacks;
     /** The number of leases limits the number of threads. */
     private final ThreadPoolExecutor threads;
+
+    /** The results that wait for their callback. */
+    private final AtomicInteger answered = new AtomicInteger();
 
     Workers(NodeId node, Callbacks callbacks) {
         this.callbacks = callbacks;
@@ -50,11 +58,29 @@ final class Workers implements Executor {
     /** Returns a future for the application that completes like {@code source}, but in a callback. */
     <T> CompletableFuture<T> publish(CompletableFuture<T> source) {
         CompletableFuture<T> reply = new CompletableFuture<>();
-        source.whenComplete((value, failure) -> callback(() -> {
-            if (failure == null) reply.complete(value);
-            else reply.completeExceptionally(cause(failure));
-        }));
+        source.whenComplete((value, failure) -> {
+            answered.incrementAndGet();
+            callback(() -> {
+                answered.decrementAndGet();
+                if (failure == null) reply.complete(value);
+                else reply.completeExceptionally(cause(failure));
+            });
+        });
         return callbacks.future(reply);
+    }
+
+    /** Starts a request and publishes its result, unless too many results wait for their callback. */
+    <T> CompletableFuture<T> request(Supplier<CompletableFuture<T>> start) {
+        return unlessBacklog(PendingRequests.MANY, () -> publish(start.get()));
+    }
+
+    /** Returns the future of {@code start}, or a failed one if {@code limit} results wait for their callback. */
+    <T> CompletableFuture<T> unlessBacklog(int limit, Supplier<CompletableFuture<T>> start) {
+        if (answered.get() < limit) return start.get();
+        return callbacks.future(CompletableFuture.failedFuture(new ClusterException(
+                Code.QUEUE_FULL,
+                limit + " results of locks are waiting for their callback; try again later, and check that no listener"
+                        + " blocks")));
     }
 
     static Throwable cause(Throwable failure) {

@@ -230,8 +230,7 @@ final class EventDispatcher implements NodeEvents {
         CompletableFuture<Quorum> future = new CompletableFuture<>();
         long ticket = quorumWaiters.open(future);
         Quorum now = quorum;
-        if (now != null && now.isQuorate() && quorumWaiters.close(ticket) != null)
-            callbacks.postAlways(() -> future.complete(now));
+        if (now != null && now.isQuorate()) quorumWaiters.answer(ticket, callbacks, same -> same.complete(now));
         return callbacks.future(future);
     }
 
@@ -294,12 +293,11 @@ final class EventDispatcher implements NodeEvents {
 
     @Override
     public void quorumAnswered(long ticket, Optional<String> refusal, QuorumState state) {
-        CompletableFuture<Quorum> answer = quorumRequests.close(ticket);
-        if (answer == null) return;
         Quorum decision = statusTracker.quorum(state);
-        if (refusal.isEmpty()) callbacks.postAlways(() -> answer.complete(decision));
-        else
-            callbacks.postAlways(() -> answer.completeExceptionally(new ClusterException(Code.REFUSED, refusal.get())));
+        quorumRequests.answer(ticket, callbacks, answer -> {
+            if (refusal.isEmpty()) answer.complete(decision);
+            else answer.completeExceptionally(new ClusterException(Code.REFUSED, refusal.get()));
+        });
     }
 
     // reloads
@@ -326,14 +324,13 @@ final class EventDispatcher implements NodeEvents {
 
     @Override
     public void reloadEnded(List<Long> tickets, Optional<String> refusal, ReloadReport report) {
-        for (long ticket : tickets) {
-            CompletableFuture<ReloadReport> ended = reloads.close(ticket);
-            if (ended == null) continue;
-            if (refusal.isEmpty()) callbacks.postAlways(() -> ended.complete(report));
-            else
-                callbacks.postAlways(() -> ended.completeExceptionally(new ClusterException(
-                        Code.CONFIGURATION_INVALID, "this node keeps its current configuration: " + refusal.get())));
-        }
+        for (long ticket : tickets)
+            reloads.answer(ticket, callbacks, ended -> {
+                if (refusal.isEmpty()) ended.complete(report);
+                else
+                    ended.completeExceptionally(new ClusterException(
+                            Code.CONFIGURATION_INVALID, "this node keeps its current configuration: " + refusal.get()));
+            });
     }
 
     // groups
@@ -427,8 +424,7 @@ final class EventDispatcher implements NodeEvents {
 
     private void answerQuorumWaiters(QuorumSnapshot newest) {
         if (!newest.isQuorate()) return;
-        for (CompletableFuture<Quorum> each : quorumWaiters.closeAll())
-            callbacks.postAlways(() -> each.complete(newest));
+        quorumWaiters.answerAll(callbacks, each -> each.complete(newest));
     }
 
     @Override

@@ -90,8 +90,7 @@ final class GroupChannel {
     CompletableFuture<Void> whenRoom() {
         CompletableFuture<Void> room = new CompletableFuture<>();
         long ticket = roomWaiters.open(room);
-        if (ticket >= 0 && inFlight.awaitRoom() && roomWaiters.close(ticket) != null)
-            callbacks.postAlways(() -> room.complete(null));
+        if (ticket >= 0 && inFlight.awaitRoom()) roomWaiters.answer(ticket, callbacks, same -> same.complete(null));
         return future(room);
     }
 
@@ -110,7 +109,7 @@ final class GroupChannel {
 
     private void notifyOfRoom() {
         for (Runnable each : List.copyOf(roomListeners)) if (roomListeners.remove(each)) each.run();
-        for (CompletableFuture<Void> each : roomWaiters.closeAll()) callbacks.postAlways(() -> each.complete(null));
+        roomWaiters.answerAll(callbacks, each -> each.complete(null));
     }
 
     /** Completes a message that was delivered. */

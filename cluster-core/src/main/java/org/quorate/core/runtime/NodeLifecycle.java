@@ -254,8 +254,7 @@ final class NodeLifecycle {
                 parts.session.peers(),
                 parts.session.links(),
                 List.of(parts.session.counters(), parts.engine.counters().get(), own));
-        CompletableFuture<ClusterStatus> future = statusRequests.close(ticket);
-        if (future != null) events.callbacks().postAlways(() -> future.complete(status));
+        statusRequests.answer(ticket, events.callbacks(), future -> future.complete(status));
     }
 
     void stop(ClusterException why) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
 /**
- * Futures of callers that wait for the same kind of reply, by ticket. All fail when the node stops. Thread-safe.
+ * Futures of callers that wait for the same kind of reply, by ticket. A reply counts towards the limit until its callback
+ * runs, so replies cannot pile up behind a listener that blocks. All fail when the node stops. Thread-safe.
  *
  * @param <T> the reply
  */
@@ -27,6 +29,9 @@ public final class PendingRequests<T> {
     private final String reply;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Long, CompletableFuture<T>> byTicket = new TreeMap<>(); // guarded by lock
+    /** The replies that wait for their callback. Grows under lock. */
+    private final AtomicInteger answered = new AtomicInteger();
+
     private long nextTicket = 1; // guarded by lock
     private @Nullable ClusterException stopped; // guarded by lock
 
@@ -43,7 +48,7 @@ public final class PendingRequests<T> {
     public long open(CompletableFuture<T> future) {
         lock.lock();
         try {
-            if (stopped == null && byTicket.size() < limit) {
+            if (stopped == null && byTicket.size() + answered.get() < limit) {
                 byTicket.put(nextTicket, future);
                 return nextTicket++;
             }
@@ -52,14 +57,53 @@ public final class PendingRequests<T> {
                             ? stopped
                             : new ClusterException(
                                     Code.QUEUE_FULL,
-                                    limit + " callers are already waiting for " + reply + "; try again later"));
+                                    limit + " callers are already waiting for " + reply + "; try again later"
+                                            + (byTicket.isEmpty() ? ", and check that no listener blocks" : "")));
             return -1;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Removes a request. Returns its future, which the caller completes, or null if there is no such ticket. */
+    /**
+     * Removes a request, and lets a callback pass its future to {@code complete}. Returns false if there is no such
+     * ticket.
+     */
+    public boolean answer(long ticket, Callbacks callbacks, Consumer<CompletableFuture<T>> complete) {
+        CompletableFuture<T> future;
+        lock.lock();
+        try {
+            future = byTicket.remove(ticket);
+            if (future == null) return false;
+            answered.incrementAndGet();
+        } finally {
+            lock.unlock();
+        }
+        post(future, callbacks, complete);
+        return true;
+    }
+
+    /** Same for all requests. */
+    public void answerAll(Callbacks callbacks, Consumer<CompletableFuture<T>> complete) {
+        List<CompletableFuture<T>> all;
+        lock.lock();
+        try {
+            all = closeAll();
+            answered.addAndGet(all.size());
+        } finally {
+            lock.unlock();
+        }
+        for (CompletableFuture<T> each : all) post(each, callbacks, complete);
+    }
+
+    private void post(CompletableFuture<T> future, Callbacks callbacks, Consumer<CompletableFuture<T>> complete) {
+        callbacks.postAlways(() -> {
+            answered.decrementAndGet();
+            complete.accept(future);
+        });
+    }
+
+    /** Removes a request. Returns its future, which the caller completes at once, or null if there is no such ticket. */
     public @Nullable CompletableFuture<T> close(long ticket) {
         lock.lock();
         try {

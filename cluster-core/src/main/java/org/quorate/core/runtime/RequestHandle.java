@@ -14,7 +14,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -57,6 +59,9 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
     private boolean hasSeenNewer; // confined to the event loop
     private final AtomicLong nextTicket = new AtomicLong();
     private final Map<Long, CompletableFuture<Replies>> waiting = new ConcurrentHashMap<>();
+    /** The results that wait for their callback. They count as outstanding. */
+    private final AtomicInteger answered = new AtomicInteger();
+
     private volatile List<GroupMember> members = List.of();
     private final Runnable roomListener;
     private final ThreadPoolExecutor threads;
@@ -162,7 +167,7 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
             throw new IllegalArgumentException(
                     "the timeout is " + limit + "; it must be positive and at most " + MAX_TIMEOUT);
         if (group.isClosed()) return channel.failed(notAMember());
-        if (waiting.size() >= MAX_OUTSTANDING) return channel.failed(full());
+        if (waiting.size() + answered.get() >= MAX_OUTSTANDING) return channel.failed(full());
         long ticket = nextTicket.getAndIncrement();
         CompletableFuture<Replies> replies = new CompletableFuture<>();
         waiting.put(ticket, replies);
@@ -345,14 +350,22 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
 
     @Override
     public void complete(long ticket, Replies replies) {
-        CompletableFuture<Replies> future = waiting.remove(ticket);
-        if (future != null) channel.postAlways(() -> future.complete(replies));
+        post(ticket, future -> future.complete(replies));
     }
 
     @Override
     public void refused(long ticket) {
+        post(ticket, future -> future.completeExceptionally(full()));
+    }
+
+    private void post(long ticket, Consumer<CompletableFuture<Replies>> complete) {
         CompletableFuture<Replies> future = waiting.remove(ticket);
-        if (future != null) channel.postAlways(() -> future.completeExceptionally(full()));
+        if (future == null) return;
+        answered.incrementAndGet();
+        channel.postAlways(() -> {
+            answered.decrementAndGet();
+            complete.accept(future);
+        });
     }
 
     private ClusterException notAMember() {

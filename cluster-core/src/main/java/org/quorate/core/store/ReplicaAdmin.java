@@ -117,8 +117,7 @@ final class ReplicaAdmin implements StoreAdmin {
 
     private void answer(long ticket) {
         StoreStatus present = replica.status();
-        CompletableFuture<StoreStatus> report = reports.close(ticket);
-        if (report != null) callbacks.postAlways(() -> report.complete(present));
+        reports.answer(ticket, callbacks, report -> report.complete(present));
     }
 
     private void refuse(long ticket, String why) {
@@ -127,8 +126,7 @@ final class ReplicaAdmin implements StoreAdmin {
 
     private void fail(long ticket, String message) {
         ClusterException refusal = new ClusterException(Code.REFUSED, message);
-        CompletableFuture<StoreStatus> report = reports.close(ticket);
-        if (report != null) callbacks.postAlways(() -> report.completeExceptionally(refusal));
+        reports.answer(ticket, callbacks, report -> report.completeExceptionally(refusal));
     }
 
     @Override

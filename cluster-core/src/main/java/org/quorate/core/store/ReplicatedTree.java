@@ -68,6 +68,7 @@ final class ReplicatedTree implements StateMachine {
     private void restart() {
         if (!isVisible) return;
         history.restart(tree);
+        requests.changed(tree);
         watches.changed();
     }
 
@@ -93,16 +94,14 @@ final class ReplicatedTree implements StateMachine {
     private void storeLeases(long timeMillis, int writer) {
         LeaseChange change = table.takeChange();
         if (change.entries().isEmpty()) return;
-        int bytes = 0;
-        for (Optional<byte[]> each : change.entries().values()) if (each.isPresent()) bytes += each.get().length;
-        replace(TreeEdit.withLeases(tree, change.entries(), timeMillis, writer), bytes);
+        replace(TreeEdit.withLeases(tree, change.entries(), timeMillis, writer));
         leases.note(new LeaseInput.Changed(change));
     }
 
     private void changeTree(LogEntry.Request request, long ticket) {
         Outcome outcome = outcome(request);
         if (outcome instanceof Outcome.Applied applied) {
-            replace(applied.tree(), request.command().length);
+            replace(applied.tree());
             requests.done(ticket, tree);
         } else if (outcome instanceof Outcome.Refused refused) {
             if (!leases.decided(ticket, Optional.of(refused))) requests.refused(ticket, refused);
@@ -112,13 +111,14 @@ final class ReplicatedTree implements StateMachine {
     @Override
     public void left(Set<NodeId> nodes) {
         Tree without = TreeEdit.withoutEphemeral(tree, nodes);
-        if (without != tree) replace(without, 0);
+        if (without != tree) replace(without);
     }
 
-    private void replace(Tree next, int commandBytes) {
+    private void replace(Tree next) {
         tree = next;
         if (!isVisible) return;
-        history.add(tree, commandBytes);
+        history.add(tree);
+        requests.changed(tree);
         watches.changed();
     }
 

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Commit;
@@ -20,6 +19,7 @@ import org.quorate.core.runtime.Callbacks;
 import org.quorate.core.runtime.PendingRequests;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
 import org.quorate.core.store.replica.ReplicaInput;
+import org.quorate.core.store.replica.StateMachine;
 import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeCommand;
@@ -27,7 +27,7 @@ import org.quorate.core.store.tree.TreeCommandCodec;
 
 /**
  * The application's changes and reads that wait for the replication engine. Callbacks complete their futures, in the
- * order of the log. Thread-safe.
+ * order of the log. A result counts towards the limits until then, and keeps no version of the tree. Thread-safe.
  */
 final class StoreRequests {
     /** Maximum size of the changes that wait at the same time. */
@@ -37,11 +37,13 @@ final class StoreRequests {
     private final Callbacks callbacks;
     private final Clock clock;
     private final Supplier<String> problem;
-    private final PendingRequests<Tree> waiting = new PendingRequests<>(PendingRequests.MANY, "the store");
+    private final PendingRequests<Commit> waiting = new PendingRequests<>(PendingRequests.MANY, "the store");
     private final AtomicLong waitingBytes = new AtomicLong();
     private final LongAdder changes = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder timedOut = new LongAdder();
+    /** The result of all reads whose callbacks run now. Changed on the event loop. */
+    private volatile Tree newest = Tree.EMPTY;
 
     /**
      * @param engine accepts inputs on any thread
@@ -61,18 +63,22 @@ final class StoreRequests {
 
     /** Sends an encoded command. */
     CompletableFuture<Commit> commit(byte[] command, Duration timeout) {
-        CompletableFuture<Tree> reply = new CompletableFuture<>();
-        if (waitingBytes.addAndGet(command.length) > MAX_WAITING_BYTES)
+        CompletableFuture<Commit> reply = new CompletableFuture<>();
+        int bytes = command.length;
+        if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES)
             reply.completeExceptionally(new ClusterException(
                     Code.QUEUE_FULL,
                     "changes with more than " + (MAX_WAITING_BYTES >> 20)
                             + " MiB are already waiting for the store; try again later"));
         else open(reply, ticket -> new ReplicaInput.Submit(ticket, clock.millis(), timeout.toNanos(), command));
         reply.whenComplete((changed, failure) -> {
-            waitingBytes.addAndGet(-command.length);
+            // the replica keeps a command until it is decided
+            if (failure instanceof UnknownOutcomeException unknown)
+                unknown.outcome().whenComplete((made, refusal) -> waitingBytes.addAndGet(-bytes));
+            else waitingBytes.addAndGet(-bytes);
             if (failure == null) changes.increment();
         });
-        return future(reply, StoreRequests::commit);
+        return future(reply, made -> made);
     }
 
     /** Returns a future that has failed. */
@@ -80,26 +86,22 @@ final class StoreRequests {
         return callbacks.future(CompletableFuture.failedFuture(why));
     }
 
-    private static Commit commit(Tree changed) {
-        return new Commit(changed.version(), changed.time());
-    }
-
     /** Returns a tree with everything that was committed before; see {@link org.quorate.ClusterStore#latest}. */
     CompletableFuture<StoreSnapshot> read(Duration timeout) {
-        CompletableFuture<Tree> reply = new CompletableFuture<>();
+        CompletableFuture<Commit> reply = new CompletableFuture<>();
         open(reply, ticket -> new ReplicaInput.Read(ticket, timeout.toNanos()));
-        return future(reply, newest -> newest);
+        return future(reply, atLeast -> newest);
     }
 
-    private void open(CompletableFuture<Tree> reply, LongFunction<ReplicaInput> input) {
+    private void open(CompletableFuture<Commit> reply, LongFunction<ReplicaInput> input) {
         long ticket = waiting.open(reply);
         if (ticket > 0) engine.accept(input.apply(ticket));
     }
 
-    private <T> CompletableFuture<T> future(CompletableFuture<Tree> reply, Function<Tree, T> result) {
+    private <T> CompletableFuture<T> future(CompletableFuture<Commit> reply, Function<Commit, T> result) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        reply.whenComplete((tree, failure) -> {
-            if (failure == null) future.complete(result.apply(tree));
+        reply.whenComplete((commit, failure) -> {
+            if (failure == null) future.complete(result.apply(commit));
             else future.completeExceptionally(failure);
         });
         return callbacks.future(future);
@@ -107,18 +109,22 @@ final class StoreRequests {
 
     // results, on the event loop
 
+    /** Readers see this tree from now on. */
+    void changed(Tree tree) {
+        newest = tree;
+    }
+
     /** The request has led to this tree. */
     void done(long ticket, Tree tree) {
-        CompletableFuture<Tree> reply = waiting.close(ticket);
-        if (reply != null) callbacks.postAlways(() -> reply.complete(tree));
+        if (ticket == StateMachine.NO_TICKET) return;
+        newest = tree;
+        Commit commit = new Commit(tree.version(), tree.time());
+        waiting.answer(ticket, callbacks, reply -> reply.complete(commit));
     }
 
     /** All replicas have refused the request. */
     void refused(long ticket, Outcome.Refused refusal) {
-        CompletableFuture<Tree> reply = waiting.close(ticket);
-        if (reply == null) return;
-        refused.increment();
-        fail(reply, new ClusterException(refusal.code(), refusal.message()));
+        if (fail(ticket, refusal.code(), refusal.message())) refused.increment();
     }
 
     /** There is no result, or not yet. */
@@ -126,23 +132,24 @@ final class StoreRequests {
         timedOut.increment();
         String present = problem.get();
         if (failure == Failure.UNKNOWN) {
-            CompletableFuture<Tree> later = new CompletableFuture<>();
+            CompletableFuture<Commit> later = new CompletableFuture<>();
             String message = "the timeout has expired, and it is not known yet whether the change was made: " + present;
-            UnknownOutcomeException unknown =
-                    new UnknownOutcomeException(message, future(later, StoreRequests::commit));
-            fail(waiting.replace(ticket, later), unknown);
-            return;
+            UnknownOutcomeException unknown = new UnknownOutcomeException(message, future(later, made -> made));
+            CompletableFuture<Commit> reply = waiting.replace(ticket, later);
+            if (reply != null) callbacks.postAlways(() -> reply.completeExceptionally(unknown));
+        } else if (failure == Failure.RESULT_LOST) {
+            fail(
+                    ticket,
+                    Code.OUTCOME_UNKNOWN,
+                    "this node was away while the change was decided; read the entries to see whether it was made");
+        } else {
+            fail(ticket, Code.READ_ONLY, "the timeout has expired, and nothing was changed: " + present);
         }
-        ClusterException why = failure == Failure.RESULT_LOST
-                ? new ClusterException(
-                        Code.OUTCOME_UNKNOWN,
-                        "this node was away while the change was decided; read the entries to see whether it was made")
-                : new ClusterException(Code.READ_ONLY, "the timeout has expired, and nothing was changed: " + present);
-        fail(waiting.close(ticket), why);
     }
 
-    private void fail(@Nullable CompletableFuture<Tree> reply, ClusterException why) {
-        if (reply != null) callbacks.postAlways(() -> reply.completeExceptionally(why));
+    private boolean fail(long ticket, Code code, String message) {
+        return waiting.answer(
+                ticket, callbacks, reply -> reply.completeExceptionally(new ClusterException(code, message)));
     }
 
     /** Adds the counters of changes and reads. */
@@ -158,7 +165,7 @@ final class StoreRequests {
         ClusterException why = new ClusterException(
                 Code.OUTCOME_UNKNOWN,
                 "this node's replica of the store was replaced; read the entries to see whether the change was made");
-        for (CompletableFuture<Tree> each : waiting.closeAll()) fail(each, why);
+        waiting.answerAll(callbacks, each -> each.completeExceptionally(why));
     }
 
     /** Fails all requests, and later ones at once. */

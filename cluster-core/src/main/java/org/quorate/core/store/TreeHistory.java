@@ -8,110 +8,130 @@ import org.quorate.core.store.tree.Tree;
 
 /**
  * The newest versions of the tree, so that watches can receive each change by itself. The versions share all entries
- * that did not change: together they need at most twice the size of the store, and {@link #MAX_BYTES}. Thread-safe.
+ * that did not change: together they need the heap of the oldest one, and at most {@link #MAX_BYTES} more. Thread-safe.
  */
 final class TreeHistory {
     /** Maximum number of versions. */
     static final int MAX_VERSIONS = 10_000;
-    /** Maximum size of the commands that led to these versions. */
+    /** Maximum heap that the later versions add to the oldest one. */
     static final long MAX_BYTES = 8 << 20;
 
-    private record Version(Tree tree, long commandBytes) {}
+    /**
+     * A tree and its place in the history.
+     *
+     * @param number grows by 1 if the tree was made from the one before, otherwise by more
+     */
+    record Version(long number, Tree tree) {}
 
     private final long maxBytes;
     private final ReentrantLock lock = new ReentrantLock();
-    /** A ring buffer with {@link #count} versions, ascending from {@link #oldest}. Guarded by lock, like those two. */
+    /** A ring buffer with the versions from {@link #oldest} to {@link #newest}, by number. Guarded by lock. */
     private final @Nullable Version[] versions;
 
-    private int oldest;
-    private int count;
+    private long oldest; // guarded by lock
     private long bytes; // guarded by lock
-    private volatile Tree newest; // changed under lock
+    private volatile Version newest; // changed under lock
 
     /** Creates a history with one version. */
     TreeHistory(Tree first) {
         this(first, MAX_VERSIONS, MAX_BYTES);
     }
 
+    /** {@code maxVersions} is at least 2. */
     TreeHistory(Tree first, int maxVersions, long maxBytes) {
         this.maxBytes = maxBytes;
-        this.newest = first;
         versions = new Version[maxVersions];
-        versions[count++] = new Version(first, 0);
+        newest = new Version(0, first);
+        versions[0] = newest;
     }
 
-    /** Returns the newest version. */
+    /** Returns the newest tree. */
     Tree newest() {
+        return newest.tree;
+    }
+
+    Version newestVersion() {
         return newest;
     }
 
-    /** Adds the next version, to which a command of {@code commandBytes} led. */
-    void add(Tree next, long commandBytes) {
+    /** Adds the tree that was made from the newest one. */
+    void add(Tree next) {
         lock.lock();
         try {
-            bytes += commandBytes;
-            while (count == versions.length || (count > 0 && bytes > maxBytes)) removeOldest();
-            versions[(oldest + count++) % versions.length] = new Version(next, commandBytes);
-            newest = next;
+            if (newest.number - oldest + 1 == versions.length) removeOldest();
+            append(newest.number + 1, next);
+            bytes += next.addedBytes();
+            while (bytes > maxBytes) removeOldest();
         } finally {
             lock.unlock();
         }
+    }
+
+    private void append(long number, Tree tree) {
+        newest = new Version(number, tree);
+        versions[slot(number)] = newest;
     }
 
     private void removeOldest() {
-        bytes -= get(0).commandBytes;
-        versions[oldest] = null;
-        oldest = (oldest + 1) % versions.length;
-        count--;
+        versions[slot(oldest++)] = null;
+        bytes -= get(oldest).tree.addedBytes();
     }
 
-    /** Forgets all versions and begins again with {@code first}, which was not made from them. */
+    /** Forgets all versions but the newest. */
+    void shorten() {
+        lock.lock();
+        try {
+            while (oldest < newest.number) removeOldest();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Forgets all versions and begins again with {@code first}, which was not made from them or is the newest. */
     void restart(Tree first) {
         lock.lock();
         try {
-            while (count > 0) removeOldest();
-            add(first, 0);
+            shorten();
+            if (first == newest.tree) return;
+            versions[slot(oldest)] = null;
+            oldest += 2;
+            append(oldest, first);
         } finally {
             lock.unlock();
         }
     }
 
-    /** Returns the tree of a version, unless it is too old or in the future. */
-    Optional<Tree> at(long version) {
+    /** Returns a version of the store, unless it is too old or in the future. */
+    Optional<Version> at(long version) {
         lock.lock();
         try {
-            int index = find(version);
-            return index < 0 ? Optional.empty() : Optional.of(get(index).tree);
+            for (long low = oldest, high = newest.number; low <= high; ) {
+                Version middle = get((low + high) >>> 1);
+                if (middle.tree.version() == version) return Optional.of(middle);
+                if (middle.tree.version() < version) low = middle.number + 1;
+                else high = middle.number - 1;
+            }
+            return Optional.empty();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Returns the version that was made from {@code tree}; empty if it is not known, or not any more. */
-    Optional<Tree> after(Tree tree) {
+    /** Returns the version that was made from the one with this number; empty if it is not known, or not any more. */
+    Optional<Version> after(long number) {
         lock.lock();
         try {
-            int index = find(tree.version());
-            boolean isKnown = index >= 0 && index + 1 < count && get(index).tree == tree;
-            return isKnown ? Optional.of(get(index + 1).tree) : Optional.empty();
+            return number + 1 < oldest || number >= newest.number ? Optional.empty() : Optional.of(get(number + 1));
         } finally {
             lock.unlock();
         }
     }
 
-    /** Returns the index of a version, or -1. */
-    private int find(long version) {
-        for (int low = 0, high = count - 1; low <= high; ) {
-            int middle = (low + high) >>> 1;
-            long found = get(middle).tree.version();
-            if (found == version) return middle;
-            if (found < version) low = middle + 1;
-            else high = middle - 1;
-        }
-        return -1;
+    private Version get(long number) {
+        return Objects.requireNonNull(versions[slot(number)]);
     }
 
-    private Version get(int index) {
-        return Objects.requireNonNull(versions[(oldest + index) % versions.length]);
+    private int slot(long number) {
+        return (int) (number % versions.length);
     }
 }

@@ -1,5 +1,6 @@
 package org.quorate.core.store;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,14 +14,15 @@ import org.quorate.Registration;
 import org.quorate.StoreChange;
 import org.quorate.StoreListener;
 import org.quorate.core.runtime.Callbacks;
-import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.TreeHistory.Version;
+import org.quorate.core.store.tree.TreeEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the changes of the tree to the application's listeners. There is no queue: a watch keeps the last version that
- * it has delivered and finds the next one in the {@link TreeHistory}. If that is gone, because the listeners are slow,
- * the changes are merged into one. Thread-safe.
+ * Passes the changes of the tree to the application's listeners. There is no queue: a watch keeps its part of the last
+ * version that it has delivered and finds the next one in the {@link TreeHistory}. If that is gone, because the
+ * listeners are slow, the changes are merged into one. Thread-safe.
  */
 final class Watches {
     /** Maximum number of watches. */
@@ -79,7 +81,10 @@ final class Watches {
     private void deliver() {
         isQueued.set(false);
         boolean isDone = true;
-        for (Watch watch : watches) isDone &= watch.deliver();
+        Iterator<Watch> present = watches.iterator();
+        // the same for all, or slow watches would each keep another version
+        Version end = history.newestVersion();
+        while (present.hasNext()) isDone &= present.next().deliver(end);
         if (!isDone) changed();
     }
 
@@ -88,7 +93,10 @@ final class Watches {
         private final OptionalLong afterVersion;
         private final StoreListener listener;
         private volatile boolean closed;
-        private @Nullable Tree last; // confined to callbacks
+        // of the last version that was delivered; only callbacks read them
+        private long lastNumber = -1;
+        private long lastVersion;
+        private volatile @Nullable TreeEntry lastEntry;
 
         Watch(String path, OptionalLong afterVersion, StoreListener listener) {
             this.path = path;
@@ -96,31 +104,39 @@ final class Watches {
             this.listener = listener;
         }
 
-        /** Delivers some versions. Returns whether there are no more. */
-        boolean deliver() {
-            if (last == null) begin();
-            for (int i = 0; i < BATCH; i++) {
-                Tree before = last;
-                Tree newest = history.newest();
-                if (before == null || before == newest) return true;
-                Optional<Tree> next = history.after(before);
-                Tree now = next.orElse(newest);
-                last = now;
-                // the data of another store may have a lower version
-                if (now.version() < before.version()) call(TreeChange.all(now, path));
-                else callIfChanged(TreeChange.between(before.entry(path), now, path, next.isEmpty()));
-            }
-            return false;
+        /** Delivers some versions up to {@code end}. Returns whether there are no more. */
+        boolean deliver(Version end) {
+            if (lastNumber < 0) begin(end);
+            for (int i = 0; i < BATCH && !closed && lastNumber < end.number(); i++) callIfChanged(next(end));
+            return closed || lastNumber >= end.number();
         }
 
-        private void begin() {
-            Optional<Tree> known = afterVersion.isEmpty() ? Optional.empty() : history.at(afterVersion.getAsLong());
-            last = known.orElseGet(history::newest);
-            if (known.isEmpty()) call(TreeChange.all(last, path));
+        private void begin(Version end) {
+            Optional<Version> known = afterVersion.isEmpty() ? Optional.empty() : history.at(afterVersion.getAsLong());
+            advance(known.orElse(end));
+            if (known.isEmpty()) call(TreeChange.all(end.tree(), path));
+        }
+
+        private TreeChange next(Version end) {
+            Optional<Version> next = history.after(lastNumber);
+            Version now = next.orElse(end);
+            // the data of another store may have a lower version
+            TreeChange change = now.tree().version() < lastVersion
+                    ? TreeChange.all(now.tree(), path)
+                    : TreeChange.between(lastEntry, now.tree(), path, next.isEmpty());
+            advance(now);
+            return change;
+        }
+
+        private void advance(Version now) {
+            lastNumber = now.number();
+            lastVersion = now.tree().version();
+            lastEntry = now.tree().entry(path);
+            if (closed) lastEntry = null;
         }
 
         private void callIfChanged(TreeChange change) {
-            if (change.differences().isEmpty()) return;
+            if (!change.isSnapshot() && change.differences().isEmpty()) return;
             if (change.isMerged()) merged.increment();
             call(change);
         }
@@ -138,6 +154,7 @@ final class Watches {
         public void close() {
             closed = true;
             watches.remove(this);
+            lastEntry = null; // the application may keep the registration
         }
     }
 }

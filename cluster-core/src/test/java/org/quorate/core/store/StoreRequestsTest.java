@@ -12,12 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Commit;
+import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.UnknownOutcomeException;
+import org.quorate.core.runtime.PendingRequests;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeBuilder;
 import org.quorate.core.store.tree.TreeCommand;
+import org.quorate.core.store.tree.TreeLimits;
 
 /** Every caller receives one answer, and the outcome of a change that was under way when its timeout expired. */
 class StoreRequestsTest {
@@ -91,6 +95,41 @@ class StoreRequestsTest {
         requests.done(ticket(), Tree.EMPTY);
         callbacks.run();
         assertThat(put(Transaction.MAX_VALUE_BYTES)).as("there is room again").isNotDone();
+    }
+
+    @Test
+    void aChangeWithAnUnknownOutcomeCountsUntilItIsDecided() {
+        for (int i = 0; i < StoreRequests.MAX_WAITING_BYTES / Transaction.MAX_VALUE_BYTES; i++)
+            put(Transaction.MAX_VALUE_BYTES);
+        long ticket = ticket();
+        requests.failed(ticket, Failure.UNKNOWN);
+        callbacks.run();
+        assertThat(failure(put(Transaction.MAX_VALUE_BYTES)).code()).isEqualTo(Code.QUEUE_FULL);
+        requests.failed(ticket, Failure.DROPPED);
+        callbacks.run();
+        assertThat(put(Transaction.MAX_VALUE_BYTES)).isNotDone();
+    }
+
+    @Test
+    void aResultCountsUntilItsCallbackRuns() {
+        for (int i = 0; i < PendingRequests.MANY; i++) {
+            assertThat(put(1)).isNotDone();
+            if (i % 2 == 0) requests.done(ticket(), Tree.EMPTY);
+            else requests.failed(ticket(), Failure.READ_ONLY);
+        }
+        assertThat(failure(put(1)).code()).isEqualTo(Code.QUEUE_FULL);
+        callbacks.run();
+        assertThat(put(1)).isNotDone();
+    }
+
+    @Test
+    void readsThatWaitForTheirCallbackShareTheNewestVersion() {
+        CompletableFuture<StoreSnapshot> read = requests.read(TIMEOUT);
+        requests.done(((ReplicaInput.Read) inputs.remove()).ticket(), Tree.EMPTY);
+        Tree later = new TreeBuilder(Tree.EMPTY).build(1, 1, 1, TreeLimits.DEFAULT);
+        requests.changed(later);
+        callbacks.run();
+        assertThat(read).isCompletedWithValue(later);
     }
 
     @Test

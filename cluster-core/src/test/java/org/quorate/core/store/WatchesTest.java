@@ -28,14 +28,14 @@ import org.quorate.core.store.tree.TreeEdit;
 class WatchesTest {
     private static final OptionalLong FROM_NOW = OptionalLong.empty();
 
-    private final TreeHistory history = new TreeHistory(Tree.EMPTY, 5, 1000);
+    private final TreeHistory history = new TreeHistory(Tree.EMPTY, 5, 100_000);
     private final QueuedCallbacks callbacks = new QueuedCallbacks();
     private final Watches watches = new Watches(history, callbacks);
     private final List<String> received = new ArrayList<>();
 
     private void commit(Transaction transaction) {
         Outcome outcome = TreeEdit.apply(history.newest(), TreeCommand.of(transaction), 0, 1);
-        history.add(((Outcome.Applied) outcome).tree(), 10);
+        history.add(((Outcome.Applied) outcome).tree());
         watches.changed();
     }
 
@@ -96,6 +96,28 @@ class WatchesTest {
         callbacks.run();
         assertThat(received).containsExactly("all 0:", "merged 9: a=none>9", "10: a=9>10");
         assertThat(watches.merged()).isOne();
+    }
+
+    @Test
+    void doesNotMergeAChangeThatIsLargerThanTheHistory() {
+        watches.add("a", FROM_NOW, this::receive);
+        callbacks.run();
+        commit(Transaction.begin().put("a", "1").put("large", new byte[200_000]));
+        commit(Transaction.begin().put("a", "2").delete("large"));
+        callbacks.run();
+        assertThat(received).containsExactly("all 0:", "2: a=none>1", "3: a=1>2");
+    }
+
+    @Test
+    void slowWatchesShareTheVersionThatTheyKeep() {
+        List<Long> versions = new ArrayList<>();
+        for (int i = 0; i < 10; i++)
+            watches.add("", FROM_NOW, change -> {
+                versions.add(change.version());
+                if (versions.size() < 30) for (int more = 0; more < 9; more++) put("a", "" + more);
+            });
+        callbacks.run();
+        assertThat(versions.stream().distinct()).containsExactly(0L, 90L, 180L, 261L);
     }
 
     @Test

@@ -148,9 +148,7 @@ final class Children {
             if (old == now) continue;
             if (old instanceof Children || now instanceof Children) {
                 compare(node(old, level + 1), node(now, level + 1), level + 1, out);
-            } else if (old instanceof Named a
-                    && now instanceof Named b
-                    && !Arrays.equals(a.name, b.name)) {
+            } else if (old instanceof Named a && now instanceof Named b && !Arrays.equals(a.name, b.name)) {
                 out.accept(a, null);
                 out.accept(null, b);
             } else {

@@ -100,7 +100,8 @@ public final class TreeEdit {
         TreeBuilder tree = new TreeBuilder(before);
         for (Iterator<TreeEntry> below = new TreeWalk(ephemeral); below.hasNext(); ) {
             TreeEntry entry = below.next();
-            if (!entry.isDirectory() && entry.writer().filter(nodes::contains).isPresent()) tree.remove(entry.path(), entry.inode());
+            if (!entry.isDirectory() && entry.writer().filter(nodes::contains).isPresent())
+                tree.remove(entry.path(), entry.inode());
         }
         if (tree.entries() == before.entries()) return before;
         return tree.build(before.version() + 1, 0, before.root().seconds(), before.limits());
