@@ -388,6 +388,11 @@ public final class KnetEngine implements AutoCloseable {
         }
 
         @Override
+        public void sendIcmpTrial(Link link, long sentAtNanos) {
+            transmitter.sendIcmpTrial(link, sentAtNanos);
+        }
+
+        @Override
         public void upChanged(Link link) {
             changes.upChanged(now, peer, link);
         }

@@ -46,6 +46,9 @@ final class Link implements LinkEffect.Host {
         /** Nothing arrives over the link: send a ping that makes the network report errors. */
         void sendIcmpCheck(Link link);
 
+        /** Send such a ping although the link is well, to see whether it gets through. */
+        void sendIcmpTrial(Link link, long sentAtNanos);
+
         /** The link went up or down. */
         void upChanged(Link link);
 
@@ -166,7 +169,9 @@ final class Link implements LinkEffect.Host {
 
     /** Handles an answer to the ping sent at {@code sentAtNanos}. Returns false if that ping is not open. */
     boolean pongReceived(long nowNanos, long sentAtNanos) {
+        if (icmpCheck.answersTrial(sentAtNanos)) return true;
         if (!health.pongReceived(nowNanos, sentAtNanos, config)) return false;
+        icmpCheck.answered(sentAtNanos);
         monitor(nowNanos, new LinkMonitor.Pong(sentAtNanos));
         return true;
     }
@@ -331,8 +336,14 @@ final class Link implements LinkEffect.Host {
 
     @Override
     public void sendPing(long sentAtNanos) {
+        sendIcmpTrialIfDue();
         health.pingSent(sentAtNanos);
         owner.sendPing(this, sentAtNanos);
+    }
+
+    /** Its time is just before that of the other pings of this instant, whose answers then show whether it failed. */
+    private void sendIcmpTrialIfDue() {
+        if (monitor.up() && icmpCheck.takeTrial(now - 1)) owner.sendIcmpTrial(this, now - 1);
     }
 
     @Override
@@ -350,6 +361,8 @@ final class Link implements LinkEffect.Host {
         boolean diagnosed = judge();
         owner.upChanged(this);
         if (diagnosed) owner.diagnosed(this);
+        icmpCheck.forgetTrials();
+        sendIcmpTrialIfDue();
     }
 
     @Override

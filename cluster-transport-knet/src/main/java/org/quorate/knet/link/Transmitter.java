@@ -147,6 +147,11 @@ final class Transmitter implements AutoCloseable {
         out.sendIcmpCheck(link.local, link.address(), seal(extraPing(link, sentAtNanos, sequence, true)));
     }
 
+    /** Sends a ping the same way, whose answer only {@link IcmpCheck} waits for. */
+    void sendIcmpTrial(Link link, long sentAtNanos) {
+        out.sendIcmpCheck(link.local, link.address(), seal(ping(link, sentAtNanos, sequence, true)));
+    }
+
     /** Returns whether a pong with this time answers a ping that this process sent on {@code link}. */
     boolean isOurs(Link link, long timeHigh) {
         return timeHigh == sessionTag + link.incarnation;

@@ -18,7 +18,7 @@ import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Sockets that are connected to one peer address each, because the kernel reports ICMP errors (closed port, unknown
  * host, no route) only for connected sockets. They only send pings. Peers answer to the configured address, which is
  * the link's own socket. A socket is closed after {@value #IDLE_MILLIS} ms without use. At most {@value #MAX_OPEN} are
- * open. Confined to the loop.
+ * open; the one that was unused for longest makes room. Confined to the loop.
  */
 final class IcmpSockets {
     private static final Logger log = LoggerFactory.getLogger(IcmpSockets.class);
@@ -62,7 +62,7 @@ final class IcmpSockets {
     private final Sockets kind;
     private final EventLoop loop;
     private final Listener listener;
-    private final Map<Way, Watch> open = new HashMap<>();
+    private final Map<Way, Watch> open = new LinkedHashMap<>(16, 0.75f, true);
     /** Nothing that these sockets read is used, so one byte of it is enough. */
     private final SocketBuffers buffers = new SocketBuffers(1);
 
@@ -90,7 +90,7 @@ final class IcmpSockets {
     }
 
     private @Nullable Watch open(Way way) {
-        if (open.size() >= MAX_OPEN) return null;
+        if (open.size() >= MAX_OPEN) open.values().iterator().next().close();
         try {
             Watch watch = new Watch(way);
             if (!watch.connect()) return null;

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.LinkMode;
 import org.quorate.NodeId;
 import org.quorate.spi.TransportSettings;
@@ -24,6 +26,9 @@ class IcmpCheckTest {
 
     private final ChangeLab lab = new ChangeLab(new SplittableRandom(1));
     private final List<Long> askedAtMillis = new ArrayList<>();
+    private final List<UnreachableReason> rejections = new ArrayList<>();
+    /** The error with which pings from other ports than the link's are rejected; null if they pass. */
+    private UnreachableReason firewall;
 
     private TransportSettings settings(int self, InetSocketAddress own, InetSocketAddress other) {
         TreeMap<Integer, InetSocketAddress> local = new TreeMap<>();
@@ -39,12 +44,16 @@ class IcmpCheckTest {
             public void sendIcmpCheck(int local, InetSocketAddress peer, ByteBuffer sealed) {
                 assertThat(peer).isEqualTo(OTHER);
                 askedAtMillis.add(lab.nowNanos / ChangeLab.MILLI);
+                if (firewall == null) datagram(local, peer, sealed);
+                else rejections.add(firewall);
             }
         };
         lab.new Node(2, settings(2, OTHER, OWN));
         lab.run(12_000);
         assertThat(one.links().get(0).isUp()).isTrue();
-        assertThat(askedAtMillis).as("asked while all is well").isEmpty();
+        assertThat(askedAtMillis).as("only trials while all is well").hasSizeLessThan(5);
+        askedAtMillis.clear();
+        rejections.clear();
         one.taken();
         return one;
     }
@@ -112,5 +121,47 @@ class IcmpCheckTest {
         assertThat(one.links().get(0).isUp()).isTrue();
         lab.run(1000);
         assertThat(one.taken()).first().asString().contains("no pong for");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFirewallThatRejectsThePingDoesNotTurnAPauseIntoAFailure(UnreachableReason error) {
+        firewall = error;
+        ChangeLab.Node one = pair();
+        pausePeer(one);
+        assertThat(one.taken()).isEmpty();
+    }
+
+    @Test
+    void aNewFirewallRuleIsNoticedWithinSeconds() {
+        ChangeLab.Node one = pair();
+        firewall = UnreachableReason.PORT_CLOSED;
+        lab.run(5500);
+        pausePeer(one);
+        assertThat(one.taken()).isEmpty();
+    }
+
+    @Test
+    void reportsCountAgainWhenTheRuleIsGone() {
+        firewall = UnreachableReason.PORT_CLOSED;
+        ChangeLab.Node one = pair();
+        firewall = null;
+        lab.run(31_000);
+        lab.kill(2);
+        lab.run(450);
+        report(one, OWN.getAddress(), OTHER);
+        assertThat(one.links().get(0).isUp()).isFalse();
+    }
+
+    private void pausePeer(ChangeLab.Node one) {
+        rejections.clear();
+        lab.lost = flight -> flight.to().equals(OWN);
+        for (int millis = 0; millis < 1200; millis++) {
+            lab.run(1);
+            for (UnreachableReason error : List.copyOf(rejections))
+                one.engine.unreachable(lab.nowNanos, OWN.getAddress(), OTHER, error);
+            rejections.clear();
+        }
+        lab.lost = flight -> false;
     }
 }

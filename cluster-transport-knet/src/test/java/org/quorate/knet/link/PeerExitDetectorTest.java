@@ -46,6 +46,7 @@ class PeerExitDetectorTest {
             @Override
             public void sendIcmpCheck(int local, InetSocketAddress peer, ByteBuffer sealed) {
                 questions.add(new Question(local, peer));
+                datagram(local, peer, sealed);
             }
 
             @Override
@@ -56,6 +57,7 @@ class PeerExitDetectorTest {
         lab.new Node(2, settings(2, links));
         lab.run(12_000);
         assertThat(one.taken()).hasSize(links + 1).noneMatch(said -> said.contains("down"));
+        questions.clear();
         return one;
     }
 
