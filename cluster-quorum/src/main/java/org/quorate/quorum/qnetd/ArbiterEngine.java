@@ -36,29 +36,37 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
     private final Map<Long, Session> sessions = new TreeMap<>();
     private final Handshakes handshakes = new Handshakes();
     private final Map<String, ServedCluster> clusters = new TreeMap<>();
+    /** Of clusters without a connection. At most as many as there may be clusters. */
+    private final Map<String, AbsentVoters> remembered = new TreeMap<>();
+
     private final NavigableSet<Session> timers =
             new TreeSet<>(Comparator.<Session>comparingLong(session -> session.wakeNanos)
                     .thenComparingLong(session -> session.connection));
+
+    /** Before this time, any node of a cluster that is neither served nor remembered may have got the vote. */
+    private long unknownUntilNanos;
 
     /**
      * Creates an arbiter without connections.
      *
      * @param requiresCertificate whether a client that uses TLS needs a certificate in its cluster's name
+     * @param startNanos until when an earlier arbiter may have given votes
      */
-    public ArbiterEngine(TlsSupport tls, boolean requiresCertificate, Limits limits) {
+    public ArbiterEngine(TlsSupport tls, boolean requiresCertificate, Limits limits, long startNanos) {
         this.tls = tls;
         this.requiresCertificate = requiresCertificate;
         this.limits = limits;
+        unknownUntilNanos = startNanos;
     }
 
     @Override
     public void step(long nowNanos, ArbiterInput input, Effects<ArbiterEffect> out) {
-        if (input instanceof ArbiterInput.Connected connected) accept(new Session(connected, nowNanos), out);
+        if (input instanceof ArbiterInput.Connected connected) accept(nowNanos, new Session(connected, nowNanos), out);
         Session session = sessions.get(input.connection());
         if (session == null) return;
         if (input instanceof ArbiterInput.Received received) receive(nowNanos, session, received.frame(), out);
         else if (input instanceof ArbiterInput.Certified certified) session.certifiedName = certified.name();
-        else if (input instanceof ArbiterInput.Disconnected) remove(session, out);
+        else if (input instanceof ArbiterInput.Disconnected end) remove(nowNanos, session, end.isOrderly(), out);
         schedule(session);
     }
 
@@ -69,6 +77,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
             if (expiryNanos(session) <= nowNanos) {
                 Refusal reason = session.isAdmitted ? Refusal.HEARTBEAT_TIMEOUT : Refusal.HANDSHAKE_TIMEOUT;
                 drop(
+                        nowNanos,
                         session,
                         reason,
                         "waited "
@@ -77,6 +86,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
                         out);
             } else if (session.retryNanos <= nowNanos) {
                 clusterOf(session).retry(nowNanos, session, out);
+                scheduleRetries(clusterOf(session));
             }
             schedule(session);
         }
@@ -94,11 +104,16 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
                 .toList();
     }
 
-    private void accept(Session session, Effects<ArbiterEffect> out) {
+    private void accept(long nowNanos, Session session, Effects<ArbiterEffect> out) {
         sessions.put(session.connection, session);
         handshakes.add(session);
         if (handshakes.size() > limits.handshakes())
-            drop(handshakes.firstToDisplace(), Refusal.TOO_MANY_HANDSHAKES, "the limit is " + limits.handshakes(), out);
+            drop(
+                    nowNanos,
+                    handshakes.firstToDisplace(),
+                    Refusal.TOO_MANY_HANDSHAKES,
+                    "the limit is " + limits.handshakes(),
+                    out);
     }
 
     private void receive(long nowNanos, Session session, byte[] frame, Effects<ArbiterEffect> out) {
@@ -106,7 +121,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
         if (decoded instanceof Message.Decoded.Ok ok) {
             Message message = ok.message();
             switch (message.type()) {
-                case PREINIT -> preinit(session, message, out);
+                case PREINIT -> preinit(nowNanos, session, message, out);
                 case STARTTLS -> startTls(session, message, out);
                 case INIT, SET_OPTION, ECHO_REQUEST, NODE_LIST, ASK_FOR_VOTE, VOTE_INFO_REPLY, HEURISTICS_CHANGE ->
                     request(nowNanos, session, message, frame, out);
@@ -126,7 +141,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
         if (session.isAdmitted) session.heardNanos = nowNanos;
     }
 
-    private void preinit(Session session, Message message, Effects<ArbiterEffect> out) {
+    private void preinit(long nowNanos, Session session, Message message, Effects<ArbiterEffect> out) {
         String name = message.find(Option.CLUSTER_NAME);
         if (!session.clusterName.isEmpty()) {
             session.reject(message, ErrorCode.UNEXPECTED_MESSAGE, out);
@@ -136,6 +151,7 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
                 || name.length() > MAX_NAME_LENGTH
                 || name.chars().anyMatch(Character::isISOControl)) {
             drop(
+                    nowNanos,
                     session,
                     Refusal.INVALID_CLUSTER_NAME,
                     "a name needs 1 to " + MAX_NAME_LENGTH + " printable characters",
@@ -165,18 +181,24 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
         if (tls == TlsSupport.REQUIRED && !session.isTls) session.reject(message, ErrorCode.TLS_REQUIRED, out);
         else if (session.isTls && requiresCertificate && !session.clusterName.equals(session.certifiedName))
             drop(
+                    nowNanos,
                     session,
                     Refusal.WRONG_CERTIFICATE,
                     "its certificate has the common name " + session.certifiedName,
                     out);
-        else if (message.type() == MessageType.INIT) init(session, message, out);
+        else if (message.type() == MessageType.INIT) init(nowNanos, session, message, out);
         else if (!session.isAdmitted) session.reject(message, ErrorCode.INIT_REQUIRED, out);
         else if (message.type() == MessageType.ECHO_REQUEST) echo(session, frame, out);
         else if (message.type() == MessageType.SET_OPTION) setOption(session, message, out);
-        else clusterOf(session).receive(nowNanos, session, message, out);
+        else vote(nowNanos, session, message, out);
     }
 
-    private void init(Session session, Message init, Effects<ArbiterEffect> out) {
+    private void vote(long nowNanos, Session session, Message message, Effects<ArbiterEffect> out) {
+        clusterOf(session).receive(nowNanos, session, message, out);
+        scheduleRetries(clusterOf(session));
+    }
+
+    private void init(long nowNanos, Session session, Message init, Effects<ArbiterEffect> out) {
         ServedCluster cluster = clusters.get(session.clusterName);
         ErrorCode error = Init.check(init, session);
         if (error == ErrorCode.NONE && cluster != null) error = cluster.conflictWith(init);
@@ -184,9 +206,9 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
             session.count(error, "sent INIT as node " + init.find(Option.NODE_ID), out);
             session.send(Init.reply(init, error), out);
         } else if (cluster == null && clusters.size() >= limits.clusters()) {
-            drop(session, Refusal.TOO_MANY_CLUSTERS, "the limit is " + limits.clusters(), out);
+            drop(nowNanos, session, Refusal.TOO_MANY_CLUSTERS, "the limit is " + limits.clusters(), out);
         } else if (cluster != null && cluster.size() >= limits.nodesPerCluster()) {
-            drop(session, Refusal.TOO_MANY_NODES, "the limit is " + limits.nodesPerCluster(), out);
+            drop(nowNanos, session, Refusal.TOO_MANY_NODES, "the limit is " + limits.nodesPerCluster(), out);
         } else {
             admit(session, init, out);
         }
@@ -200,7 +222,10 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
         clusters.computeIfAbsent(
                         session.clusterName,
                         name -> new ServedCluster(
-                                init.get(Option.ALGORITHM), init.get(Option.TIE_BREAKER), limits.nodesPerCluster()))
+                                init.get(Option.ALGORITHM),
+                                init.get(Option.TIE_BREAKER),
+                                limits.nodesPerCluster(),
+                                takeAbsentVoters(name)))
                 .add(session);
         session.send(Init.reply(init, ErrorCode.NONE), out);
         out.add(new ArbiterEffect.Log(session + " connected" + (session.isTls ? "" : " without TLS")));
@@ -228,24 +253,46 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
                 out);
     }
 
-    private void drop(Session session, Refusal reason, String detail, Effects<ArbiterEffect> out) {
+    private void drop(long nowNanos, Session session, Refusal reason, String detail, Effects<ArbiterEffect> out) {
         session.count(reason, detail, out);
         out.add(new ArbiterEffect.Close(session.connection));
-        remove(session, out);
+        remove(nowNanos, session, false, out);
     }
 
-    private void remove(Session session, Effects<ArbiterEffect> out) {
+    private void remove(long nowNanos, Session session, boolean isOrderly, Effects<ArbiterEffect> out) {
         sessions.remove(session.connection);
         timers.remove(session);
         handshakes.remove(session);
         if (!session.isAdmitted) return;
         out.add(new ArbiterEffect.Log(session + " disconnected"));
         ServedCluster cluster = clusterOf(session);
-        cluster.remove(session, out);
-        if (cluster.size() == 0) clusters.remove(session.clusterName);
+        cluster.remove(nowNanos, session, isOrderly, out);
+        scheduleRetries(cluster);
+        if (cluster.size() > 0) return;
+        clusters.remove(session.clusterName);
+        remember(nowNanos, session.clusterName, cluster.absent);
     }
 
-    /** Other sessions can only postpone this one's deadline, which {@link #tick} then finds out. */
+    /** If there is too much to remember, the arbiter is as careful as after a restart. */
+    private void remember(long nowNanos, String name, AbsentVoters absent) {
+        if (absent.mayBeForgotten(nowNanos, unknownUntilNanos)) return;
+        remembered.values().removeIf(each -> each.mayBeForgotten(nowNanos, unknownUntilNanos));
+        remembered.put(name, absent);
+        if (remembered.size() <= limits.clusters()) return;
+        remembered.clear();
+        unknownUntilNanos = nowNanos;
+    }
+
+    private AbsentVoters takeAbsentVoters(String name) {
+        AbsentVoters absent = remembered.remove(name);
+        return absent != null ? absent : new AbsentVoters(unknownUntilNanos, limits.nodesPerCluster());
+    }
+
+    private void scheduleRetries(ServedCluster cluster) {
+        for (Session each : cluster.nodes()) if (each.retryNanos < each.wakeNanos) schedule(each);
+    }
+
+    /** Except for retries, other sessions can only postpone this one's deadline, which {@link #tick} then finds out. */
     private void schedule(Session session) {
         if (!sessions.containsKey(session.connection)) return;
         timers.remove(session);

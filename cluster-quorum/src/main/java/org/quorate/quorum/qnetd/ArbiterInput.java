@@ -15,6 +15,10 @@ public sealed interface ArbiterInput {
     /** The client has presented a trusted certificate with this common name. */
     record Certified(long connection, String name) implements ArbiterInput {}
 
-    /** The connection has ended. */
-    record Disconnected(long connection) implements ArbiterInput {}
+    /**
+     * The connection has ended.
+     *
+     * @param isOrderly whether the client has closed it; after a reset or an error, it may not know
+     */
+    record Disconnected(long connection, boolean isOrderly) implements ArbiterInput {}
 }

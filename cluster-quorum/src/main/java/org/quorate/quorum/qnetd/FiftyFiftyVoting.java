@@ -12,10 +12,14 @@ import org.quorate.quorum.qdevice.wire.ErrorCode;
 import org.quorate.quorum.qdevice.wire.TieBreaker;
 import org.quorate.quorum.qdevice.wire.Vote;
 
-/** Hands over the vote of {@code ffsplit}: the winners get it only after all other nodes have confirmed its loss. */
+/**
+ * Hands over the vote of {@code ffsplit}: the winners get it only after all other nodes have confirmed its loss, and a
+ * half only when no {@linkplain AbsentVoters absent node} can still cast it.
+ */
 final class FiftyFiftyVoting implements Voting {
     private final List<Session> nodes;
     private final TieBreaker tieBreaker;
+    private final AbsentVoters absent;
 
     /** The members of the partition that was chosen last. */
     private Set<Integer> active = Set.of();
@@ -27,7 +31,8 @@ final class FiftyFiftyVoting implements Voting {
     private final Map<Integer, RingId> granted = new TreeMap<>();
 
     /** Observes the cluster's list of {@code nodes}. */
-    FiftyFiftyVoting(List<Session> nodes, TieBreaker tieBreaker) {
+    FiftyFiftyVoting(List<Session> nodes, TieBreaker tieBreaker, AbsentVoters absent) {
+        this.absent = absent;
         this.nodes = nodes;
         this.tieBreaker = tieBreaker;
     }
@@ -46,7 +51,7 @@ final class FiftyFiftyVoting implements Voting {
         if (request == Request.INITIAL_CONFIG
                 || node.report.configured().isEmpty()
                 || node.report.members().isEmpty()) return Vote.ASK_LATER;
-        return startRound(List.of(), out) ? Vote.NO_CHANGE : Vote.WAIT_FOR_REPLY;
+        return startRound(nowNanos, List.of(), out) ? Vote.NO_CHANGE : Vote.WAIT_FOR_REPLY;
     }
 
     @Override
@@ -57,9 +62,14 @@ final class FiftyFiftyVoting implements Voting {
     }
 
     @Override
-    public void left(Session node, Effects<ArbiterEffect> out) {
+    public void left(long nowNanos, Session node, Effects<ArbiterEffect> out) {
         granted.remove(node.id());
-        startRound(List.of(node.report), out);
+        startRound(nowNanos, List.of(node.report), out);
+    }
+
+    @Override
+    public boolean dependsOnVote(Session node) {
+        return node.report.isHalf() && node.report.ring().equals(granted.get(node.id()));
     }
 
     /**
@@ -70,8 +80,7 @@ final class FiftyFiftyVoting implements Voting {
      */
     @Override
     public long silenceNanos(Session node) {
-        boolean dependsOnVote = node.report.isHalf() && node.report.ring().equals(granted.get(node.id()));
-        return dependsOnVote ? node.heartbeat.toNanos() * 9 / 4 : Voting.super.silenceNanos(node);
+        return dependsOnVote(node) ? AbsentVoters.castingNanos(node) : Voting.super.silenceNanos(node);
     }
 
     /**
@@ -79,16 +88,27 @@ final class FiftyFiftyVoting implements Voting {
      *
      * @param leaving still add to the score of their partition in this round, as in corosync-qnetd
      */
-    private boolean startRound(List<Report> leaving, Effects<ArbiterEffect> out) {
+    private boolean startRound(long nowNanos, List<Report> leaving, Effects<ArbiterEffect> out) {
         winners.clear();
         unconfirmed.clear();
+        for (Session node : nodes) node.retryNanos = Long.MAX_VALUE;
         List<Report> reports = nodes.stream().map(node -> node.report).toList();
         if (!FiftyFifty.isStable(reports)) return false;
         List<Report> counted = Stream.concat(reports.stream(), leaving.stream()).toList();
-        active = FiftyFifty.choose(reports, counted, tieBreaker, active);
+        Set<Integer> chosen = FiftyFifty.choose(reports, counted, tieBreaker, active);
+        long freeNanos = nodes.stream()
+                .filter(node -> chosen.contains(node.id()) && node.report.isHalf())
+                .mapToLong(absent::goneNanos)
+                .reduce(nowNanos, Math::max);
+        boolean isFree = freeNanos == nowNanos;
+        if (isFree) active = chosen;
         for (Session node : nodes) {
-            if (active.contains(node.id())) winners.add(node);
-            else unconfirmed.put(node.id(), node.sendVoteInfo(Vote.NACK, out));
+            boolean isChosen = chosen.contains(node.id());
+            if (isChosen && isFree) winners.add(node);
+            else if (isChosen) node.retryNanos = freeNanos;
+            // A node that waits is refused meanwhile, so that its ring can start; unless that would cost it a vote.
+            if (!isChosen || (!isFree && !granted.containsKey(node.id())))
+                unconfirmed.put(node.id(), node.sendVoteInfo(Vote.NACK, out));
         }
         grantIfConfirmed(out);
         return true;

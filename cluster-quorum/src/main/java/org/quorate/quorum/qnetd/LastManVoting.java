@@ -15,11 +15,13 @@ final class LastManVoting implements Voting {
     private final List<Session> nodes;
     private final TieBreaker tieBreaker;
     private final boolean forTwo;
+    private final AbsentVoters absent;
     /** The last answer by node id. A node without one is a newcomer. */
     private final Map<Integer, Vote> answers = new TreeMap<>();
 
     /** Observes the cluster's list of {@code nodes}. */
-    LastManVoting(List<Session> nodes, TieBreaker tieBreaker, Algorithm algorithm) {
+    LastManVoting(List<Session> nodes, TieBreaker tieBreaker, Algorithm algorithm, AbsentVoters absent) {
+        this.absent = absent;
         this.nodes = nodes;
         this.tieBreaker = tieBreaker;
         this.forTwo = algorithm == Algorithm.TWO_NODE_LMS;
@@ -46,7 +48,12 @@ final class LastManVoting implements Voting {
         }
         node.retryNanos = Long.MAX_VALUE;
         if (LastManStanding.rings(reports).size() > 1 && isLateNewcomer(node)) return Vote.NACK;
-        return remember(node, LastManStanding.vote(node.id(), ring, reports, tieBreaker));
+        Vote vote = LastManStanding.vote(node.id(), ring, reports, tieBreaker);
+        long freeNanos = absent.goneNanos(node);
+        if (vote != Vote.ACK || freeNanos <= nowNanos) return remember(node, vote);
+        // Not remembered, so a newcomer stays one. A refusal lets its ring start meanwhile.
+        node.retryNanos = Math.min(freeNanos, nowNanos + node.heartbeat.toNanos() / 4);
+        return request == Request.ASK || answers.get(node.id()) == Vote.ACK ? Vote.WAIT_FOR_REPLY : Vote.NACK;
     }
 
     private Vote answerForTwo(Request request, Session node, List<Report> reports) {
@@ -56,8 +63,16 @@ final class LastManVoting implements Voting {
         return remember(node, LastManStanding.voteForTwo(node.report, reports, tieBreaker));
     }
 
+    /** A client of {@code 2nodelms} keeps its vote for as long as it is cut off, so no wait would help. */
     @Override
-    public void left(Session node, Effects<ArbiterEffect> out) {
+    public boolean dependsOnVote(Session node) {
+        return !forTwo
+                && answers.get(node.id()) == Vote.ACK
+                && !node.report.members().containsAll(node.report.configured());
+    }
+
+    @Override
+    public void left(long nowNanos, Session node, Effects<ArbiterEffect> out) {
         answers.remove(node.id());
     }
 

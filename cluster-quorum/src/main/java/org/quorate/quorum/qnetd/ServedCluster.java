@@ -1,6 +1,7 @@
 package org.quorate.quorum.qnetd;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -28,14 +29,16 @@ final class ServedCluster {
     private final List<Session> nodes = new ArrayList<>();
 
     private final Voting voting;
+    final AbsentVoters absent;
 
-    ServedCluster(Algorithm algorithm, TieBreaker tieBreaker, int maxListedNodes) {
+    ServedCluster(Algorithm algorithm, TieBreaker tieBreaker, int maxListedNodes, AbsentVoters absent) {
+        this.absent = absent;
         this.algorithm = algorithm;
         this.tieBreaker = tieBreaker;
         this.maxListedNodes = maxListedNodes;
         voting = switch (algorithm) {
-            case FFSPLIT -> new FiftyFiftyVoting(nodes, tieBreaker);
-            case LMS, TWO_NODE_LMS -> new LastManVoting(nodes, tieBreaker, algorithm);
+            case FFSPLIT -> new FiftyFiftyVoting(nodes, tieBreaker, absent);
+            case LMS, TWO_NODE_LMS -> new LastManVoting(nodes, tieBreaker, algorithm, absent);
             case TEST ->
                 (nowNanos, request, node, before, out) ->
                         request == Request.MEMBERSHIP || request == Request.ASK ? Vote.ACK : Vote.NO_CHANGE;
@@ -55,13 +58,20 @@ final class ServedCluster {
         return nodes.size();
     }
 
-    void add(Session node) {
-        nodes.add(node);
+    List<Session> nodes() {
+        return Collections.unmodifiableList(nodes);
     }
 
-    void remove(Session node, Effects<ArbiterEffect> out) {
+    void add(Session node) {
+        nodes.add(node);
+        absent.connected(node);
+    }
+
+    /** {@code isOrderly} says whether the node itself has closed the connection, and so given up its vote. */
+    void remove(long nowNanos, Session node, boolean isOrderly, Effects<ArbiterEffect> out) {
+        if (!isOrderly && voting.dependsOnVote(node)) absent.lost(nowNanos, node);
         nodes.remove(node);
-        voting.left(node, out);
+        voting.left(nowNanos, node, out);
     }
 
     long silenceNanos(Session node) {
@@ -71,7 +81,7 @@ final class ServedCluster {
     /** Decides again for a node that was told to wait. */
     void retry(long nowNanos, Session node, Effects<ArbiterEffect> out) {
         Vote vote = voting.answer(nowNanos, Request.ASK, node, node.report, out);
-        if (vote != Vote.WAIT_FOR_REPLY) node.sendVoteInfo(vote, out);
+        if (vote == Vote.ACK || vote == Vote.NACK) node.sendVoteInfo(vote, out);
     }
 
     /** Handles a node list, a change of heuristics, a request for the vote, or a confirmation. */

@@ -32,7 +32,12 @@ interface Voting {
     default void confirmed(Session node, int sequence, Effects<ArbiterEffect> out) {}
 
     /** Called after a node has been removed from the cluster. */
-    default void left(Session node, Effects<ArbiterEffect> out) {}
+    default void left(long nowNanos, Session node, Effects<ArbiterEffect> out) {}
+
+    /** Whether the node has the vote in a partition that another one could rival, and drops it when it is cut off. */
+    default boolean dependsOnVote(Session node) {
+        return false;
+    }
 
     /** Returns how long a node may be silent before it is disconnected. */
     default long silenceNanos(Session node) {

@@ -2,8 +2,10 @@ package org.quorate.quorum.qnetd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.EOFException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,6 +37,26 @@ class ArbiterSocketsTest {
     void close() {
         server.close();
         bystander.close();
+    }
+
+    @Test
+    void onlyAnOrderlyCloseMovesTheVoteOfAHalfAtOnce() throws IOException {
+        bystander.split(8, List.of(List.of(1), List.of(2)));
+        bystander.disconnect(1);
+        assertThat(bystander.holders).containsExactly(2);
+
+        bystander.connect(1, 12, List.of(1));
+        ((SocketLine) bystander.lines.remove(2)).reset();
+        await().until(() -> server.status().clusters().get(0).nodes().size() == 1);
+        bystander.settle();
+        assertThat(bystander.holders).doesNotContain(1);
+    }
+
+    @Test
+    void aHalfWaitsAfterTheStart() {
+        try (FakeCluster half = new FakeCluster(this::connect, "half", FakeCluster.Setup.ffsplit(2), List.of(2))) {
+            assertThat(half.holders).isEmpty();
+        }
     }
 
     @Test

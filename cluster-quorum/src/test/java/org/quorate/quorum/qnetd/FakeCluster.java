@@ -51,10 +51,15 @@ final class FakeCluster implements AutoCloseable {
     private final Map<Integer, List<Integer>> members = new TreeMap<>();
 
     FakeCluster(Supplier<? extends Line> connector, String name, Setup setup) {
+        this(connector, name, setup, setup.ids());
+    }
+
+    /** Only the nodes {@code present} are connected, in a ring of their own. */
+    FakeCluster(Supplier<? extends Line> connector, String name, Setup setup, List<Integer> present) {
         this.connector = connector;
         this.name = name;
         this.setup = setup;
-        for (int id : setup.ids()) connect(id, Requests.FIRST_RING.sequence(), setup.ids());
+        for (int id : present) connect(id, Requests.FIRST_RING.sequence(), present);
         log.clear();
     }
 

@@ -1,6 +1,7 @@
 package org.quorate.quorum.qnetd;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.quorum.qdevice.wire.FrameReader;
@@ -18,8 +19,13 @@ final class SimulatedArbiter {
         this(Limits.DEFAULT);
     }
 
+    /** An arbiter that has run for an hour. */
     SimulatedArbiter(Limits limits) {
-        engine = new ArbiterEngine(TlsSupport.UNSUPPORTED, true, limits);
+        this(limits, -Duration.ofHours(1).toNanos());
+    }
+
+    SimulatedArbiter(Limits limits, long startNanos) {
+        engine = new ArbiterEngine(TlsSupport.UNSUPPORTED, true, limits, startNanos);
     }
 
     Client connect() {
@@ -70,7 +76,12 @@ final class SimulatedArbiter {
 
         @Override
         public void close() {
-            step(new ArbiterInput.Disconnected(number));
+            step(new ArbiterInput.Disconnected(number, true));
+        }
+
+        /** Ends the connection at the arbiter alone. */
+        void reset() {
+            step(new ArbiterInput.Disconnected(number, false));
         }
     }
 }

@@ -78,6 +78,12 @@ final class SocketLine implements Line {
         });
     }
 
+    /** Ends the connection with a TCP reset. */
+    void reset() throws IOException {
+        plain.setSoLinger(true, 0);
+        plain.close();
+    }
+
     @Override
     public void close() {
         try (plain) {

@@ -60,8 +60,8 @@ final class ArbiterLoop implements ArbiterEffect.Host {
     }
 
     void disconnected(long connection) {
-        channels.remove(connection);
-        step(new ArbiterInput.Disconnected(connection));
+        boolean isOrderly = channels.remove(connection) != null; // every failure has gone through close
+        step(new ArbiterInput.Disconnected(connection, isOrderly));
     }
 
     void step(ArbiterInput input) {
@@ -104,7 +104,10 @@ final class ArbiterLoop implements ArbiterEffect.Host {
         Channel channel = channels.get(connection);
         if (channel == null || !channel.isOpen()) return;
         if (channel.isWritable()) {
-            Future<?> unused = channel.writeAndFlush(Unpooled.wrappedBuffer(frame)); // a failure closes the channel
+            Future<?> unused = channel.writeAndFlush(Unpooled.wrappedBuffer(frame))
+                    .addListener(written -> {
+                        if (!written.isSuccess()) close(connection);
+                    });
         } else {
             refused(Refusal.SLOW_READER.name(), "client at " + channel.remoteAddress() + " does not read its replies");
             close(connection);

@@ -53,7 +53,7 @@ final class ListeningServer implements Server {
                 .orElse(TlsSupport.UNSUPPORTED);
         boolean requiresCertificate =
                 settings.map(Tls::requiresClientCertificate).orElse(true);
-        arbiter = new ArbiterLoop(group.next(), new ArbiterEngine(support, requiresCertificate, limits), tls);
+        arbiter = new ArbiterLoop(group.next(), new ArbiterEngine(support, requiresCertificate, limits, 0), tls);
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channel(NioServerSocketChannel.class)
