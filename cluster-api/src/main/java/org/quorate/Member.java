@@ -1,6 +1,7 @@
 package org.quorate;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
@@ -32,4 +33,13 @@ public interface Member {
      * Corosync daemons, and for some milliseconds after a node has joined.
      */
     Map<String, String> attributes();
+
+    /**
+     * Returns the version of Quorate that the node runs, such as {@code 0.1.0}. Empty for missing nodes, for Corosync
+     * daemons and older releases, which announce none, and for some milliseconds after a node has joined. Its arrival
+     * causes no event; {@link ClusterManager#view} and {@link ClusterManager#status} have it.
+     */
+    default Optional<String> version() {
+        return Optional.empty();
+    }
 }

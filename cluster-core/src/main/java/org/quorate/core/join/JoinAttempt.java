@@ -37,6 +37,7 @@ import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.system.SoftwareVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -146,7 +147,7 @@ final class JoinAttempt {
                 options.nodeId(),
                 options.votes(),
                 NodeAddition.API_VERSION,
-                SoftwareVersion.text(),
+                SoftwareVersion.TEXT,
                 options.force());
         JoinMessage.Checked checked =
                 connection.askForDecision(new JoinMessage.Check(request), JoinMessage.Checked.class);

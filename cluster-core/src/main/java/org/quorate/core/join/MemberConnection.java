@@ -22,6 +22,7 @@ import org.quorate.core.join.wire.JoinMessage.Purpose;
 import org.quorate.core.join.wire.JoinMessage.Welcome;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.system.SoftwareVersion;
 
 /** A connection to a member's join port. Reports every error as a {@link JoinFailure}. Used by one thread. */
 final class MemberConnection implements AutoCloseable {
@@ -104,7 +105,7 @@ final class MemberConnection implements AutoCloseable {
     private void greet(Purpose purpose, String cluster) {
         welcome = ask(
                 new JoinMessage.Hello(
-                        JoinMessage.FORMAT, NodeAddition.API_VERSION, SoftwareVersion.text(), purpose, cluster),
+                        JoinMessage.FORMAT, NodeAddition.API_VERSION, SoftwareVersion.TEXT, purpose, cluster),
                 Welcome.class);
         if (welcome.format() != JoinMessage.FORMAT || welcome.api() < NodeAddition.API_VERSION - 1)
             throw new JoinFailure(

@@ -229,6 +229,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (heuristics != null) settings.heuristics(heuristics);
         EmbeddedClusterManager node = settings.build(complete -> EmbeddedClusterManager.of(complete, clock));
         node.administer(new FixedAdministration(node));
+        node.exchangeVersions();
         LeaseService.attach(node, settings.self(), settings.dataDir(), clock, leases);
         boolean done = false;
         try {

@@ -64,6 +64,7 @@ final class RunningNode implements Administration {
         EmbeddedClusterManager inner = node.build(environment);
         RunningNode running = new RunningNode(environment, node, inner);
         inner.administer(running);
+        inner.exchangeVersions();
         LeaseService.attach(
                 inner, node.self(), Optional.of(environment.dataDir()), environment.clock(), environment.leases());
         boolean done = false;

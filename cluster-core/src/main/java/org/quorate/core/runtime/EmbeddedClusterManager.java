@@ -223,6 +223,11 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
         }
     }
 
+    /** Lets this node announce its version and learn those of the other members. Call it once, before the start. */
+    public void exchangeVersions() {
+        events.exchangeVersions();
+    }
+
     /** Returns whether there is a view. Before that, {@link #view} and {@link #quorum} throw. */
     public boolean hasView() {
         return events.installed().isDone() && !events.installed().isCompletedExceptionally();

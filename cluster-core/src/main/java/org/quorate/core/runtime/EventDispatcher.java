@@ -54,6 +54,7 @@ final class EventDispatcher implements NodeEvents {
     private final GroupChannel groupChannel;
     private final LocalGroups groups;
     private final MemberAttributes attributes;
+    private volatile @Nullable MemberAttributes versions;
     private final PendingRequests<ReloadReport> reloads = new PendingRequests<>(PendingRequests.FEW, "a reload");
     private final PendingRequests<Quorum> quorumRequests =
             new PendingRequests<>(PendingRequests.FEW, "the quorum provider");
@@ -282,6 +283,8 @@ final class EventDispatcher implements NodeEvents {
         callbacks.count(counters);
         groups.count(counters);
         attributes.count(counters);
+        MemberAttributes announcing = versions;
+        if (announcing != null) announcing.count(counters);
         return counters;
     }
 
@@ -335,6 +338,10 @@ final class EventDispatcher implements NodeEvents {
 
     // groups
 
+    void exchangeVersions() {
+        versions = groups.versions(this::versionReceived);
+    }
+
     MemberAttributes attributes() {
         return attributes;
     }
@@ -379,6 +386,10 @@ final class EventDispatcher implements NodeEvents {
         if (present == null) return;
         ViewSnapshot next = new ViewSnapshot(present.id(), present.members(), List.of(), List.of(), present.quorum());
         notifyAll(each -> each.onView(next));
+    }
+
+    private void versionReceived(NodeId node, String version) {
+        if (statusTracker.setVersion(node, version)) updateMembers();
     }
 
     /** Applies new votes, addresses and attributes to the members of the present view. */

@@ -27,6 +27,7 @@ import org.quorate.SendResult;
 import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.group.GroupService;
+import org.quorate.core.system.SoftwareVersion;
 import org.quorate.spi.EventLoop;
 
 /**
@@ -41,6 +42,9 @@ final class LocalGroups {
      * of the replicated store have random numbers below this.
      */
     private static final int ATTRIBUTES = -1;
+
+    /** Number of the member that exchanges versions. */
+    private static final int VERSIONS = Integer.MIN_VALUE;
 
     /** Prefix of the groups in which the nodes themselves talk. */
     private static final String INTERNAL = "quorate/";
@@ -116,10 +120,24 @@ final class LocalGroups {
 
     /** Joins the group in which the nodes publish their attributes. */
     MemberAttributes attributes(Map<String, String> first, BiConsumer<NodeId, Map<String, String>> received) {
+        return publish(MemberAttributes.GROUP, ATTRIBUTES, first, received);
+    }
+
+    /** Joins the group in which the nodes publish their versions. An empty text is received for none. */
+    MemberAttributes versions(BiConsumer<NodeId, String> received) {
+        return publish(
+                MemberAttributes.VERSIONS_GROUP,
+                VERSIONS,
+                Map.of(MemberAttributes.VERSION, SoftwareVersion.TEXT),
+                (node, values) -> received.accept(node, values.getOrDefault(MemberAttributes.VERSION, "")));
+    }
+
+    private MemberAttributes publish(
+            String group, int number, Map<String, String> first, BiConsumer<NodeId, Map<String, String>> received) {
         MemberAttributes attributes = new MemberAttributes(
                 first,
                 channel,
-                listener -> new GroupHandle(MemberAttributes.GROUP, ATTRIBUTES, member(ATTRIBUTES), channel, listener),
+                listener -> new GroupHandle(group, number, member(number), channel, listener),
                 received);
         join(attributes.group());
         return attributes;
@@ -136,7 +154,7 @@ final class LocalGroups {
 
         @Override
         public GroupMember join() {
-            int number = ThreadLocalRandom.current().nextInt(Integer.MIN_VALUE, ATTRIBUTES);
+            int number = ThreadLocalRandom.current().nextInt(VERSIONS + 1, ATTRIBUTES);
             GroupHandle joining = new GroupHandle(StoreGroup.NAME, number, member(number), channel, this);
             handle = joining;
             LocalGroups.this.join(joining);

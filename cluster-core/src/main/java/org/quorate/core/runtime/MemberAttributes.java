@@ -27,6 +27,11 @@ final class MemberAttributes implements GroupHandle.LoopListener {
     /** The group's name. */
     static final String GROUP = "quorate/attributes";
 
+    /** The group in which nodes publish the attribute {@link #VERSION}. Older releases are not in it. */
+    static final String VERSIONS_GROUP = "quorate/versions";
+
+    static final String VERSION = "version";
+
     /** An escaped character of JSON has up to six. */
     private static final int MAX_MESSAGE_BYTES = 8 * Member.MAX_ATTRIBUTE_BYTES;
 
@@ -126,7 +131,7 @@ final class MemberAttributes implements GroupHandle.LoopListener {
 
     /** Adds this object's counters. On the event loop. */
     void count(Map<String, Long> counters) {
-        counters.put("attributes.drop.malformed", malformed);
+        counters.merge("attributes.drop.malformed", malformed, Long::sum);
     }
 
     // on the event loop

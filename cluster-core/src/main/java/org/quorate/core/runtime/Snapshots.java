@@ -3,6 +3,7 @@ package org.quorate.core.runtime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterStatus;
@@ -23,8 +24,23 @@ public final class Snapshots {
 
     /** Implements {@link Member}. */
     public record MemberSnapshot(
-            NodeId id, String name, int votes, SortedMap<Integer, String> addresses, Map<String, String> attributes)
+            NodeId id,
+            String name,
+            int votes,
+            SortedMap<Integer, String> addresses,
+            Map<String, String> attributes,
+            Optional<String> version)
             implements Member {
+        /** Creates a member that has announced no version. */
+        public MemberSnapshot(
+                NodeId id,
+                String name,
+                int votes,
+                SortedMap<Integer, String> addresses,
+                Map<String, String> attributes) {
+            this(id, name, votes, addresses, attributes, Optional.empty());
+        }
+
         @Override
         public boolean equals(Object other) {
             return other instanceof Member that && id.equals(that.id());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkStatus;
@@ -21,19 +22,23 @@ import org.quorate.core.runtime.Snapshots.MemberSnapshot;
 import org.quorate.core.runtime.Snapshots.QuorumSnapshot;
 import org.quorate.core.runtime.Snapshots.StatusSnapshot;
 import org.quorate.core.runtime.Snapshots.ViewSnapshot;
+import org.quorate.core.system.SoftwareVersion;
 import org.quorate.spi.QuorumState;
 import org.quorate.spi.QuorumState.NodeVotes;
 
 /**
- * Tracks the membership, since when nodes are missing, and the attributes of the members, and creates the values of the
- * API from them. Confined to the event loop.
+ * Tracks the membership, since when nodes are missing, and the attributes and versions of the members, and creates the
+ * values of the API from them. Confined to the event loop.
  */
 final class StatusTracker {
+    private static final Pattern VERSION = Pattern.compile("[\\w.+-]{1,64}");
+
     private ClusterConfig config;
     private final NodeId self;
     private final Clock clock;
     private final Map<NodeId, Instant> missingSince = new HashMap<>();
     private final Map<NodeId, Map<String, String>> attributes = new HashMap<>();
+    private final Map<NodeId, String> versions = new HashMap<>();
     private @Nullable QuorumWarnings quorumWarnings;
     private List<String> warnings = List.of();
     private @Nullable RingView view;
@@ -42,6 +47,7 @@ final class StatusTracker {
         this.config = config;
         this.self = self;
         this.clock = clock;
+        versions.put(self, SoftwareVersion.TEXT);
     }
 
     /** Applies a new configuration. */
@@ -68,6 +74,7 @@ final class StatusTracker {
                 if (!next.members().contains(member)) missingSince.put(member, clock.instant());
         next.members().forEach(missingSince::remove);
         attributes.keySet().removeIf(node -> isForgotten(node, next));
+        versions.keySet().removeIf(node -> isForgotten(node, next));
         view = next;
     }
 
@@ -80,6 +87,13 @@ final class StatusTracker {
     boolean setAttributes(NodeId node, Map<String, String> values) {
         Map<String, String> former = attributes.put(node, values);
         return !values.equals(former == null ? Map.of() : former);
+    }
+
+    /** Applies the version that a member announces. A text that cannot be a version counts as none. Returns whether it
+     * has changed. */
+    boolean setVersion(NodeId node, String version) {
+        if (!VERSION.matcher(version).matches()) return versions.remove(node) != null;
+        return !version.equals(versions.put(node, version));
     }
 
     /** Returns the present view with {@code quorum}. */
@@ -107,7 +121,8 @@ final class StatusTracker {
                 listed.map(NodeConfig::displayName).orElseGet(id::toString),
                 votes != null ? votes : listed.map(NodeConfig::votes).orElse(0),
                 listed.map(NodeConfig::addresses).orElseGet(() -> Collections.unmodifiableSortedMap(new TreeMap<>())),
-                attributes.getOrDefault(id, Map.of()));
+                attributes.getOrDefault(id, Map.of()),
+                Optional.ofNullable(versions.get(id)));
     }
 
     /** Returns {@code state} with the missing nodes. */

@@ -267,12 +267,14 @@ public final class StatusJson {
     private static JsonObject member(Member member) {
         JsonObject attributes = new JsonObject();
         new TreeMap<>(member.attributes()).forEach(attributes::put);
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("nodeId", member.id().value())
                 .put("name", member.name())
                 .put("votes", member.votes())
                 .put("address", StatusText.address(member))
                 .put("attributes", attributes);
+        member.version().ifPresent(version -> json.put("version", version));
+        return json;
     }
 
     private static List<JsonObject> missingList(ClusterStatus status) {

@@ -5,10 +5,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.quorate.ClusterStatus;
 import org.quorate.Member;
 import org.quorate.QuorumDeviceStatus;
@@ -48,6 +50,7 @@ public final class StatusText {
         field(out, "Config Version:", Long.toString(status.configVersion()));
         field(out, "Transport:", status.transport());
         field(out, "Secure auth:", status.isSecure() ? "on" : "off");
+        if (status.self().version().isPresent()) field(out, "Software:", versions(status));
         out.append('\n');
 
         heading(out, "Quorum information");
@@ -70,6 +73,20 @@ public final class StatusText {
         heading(out, "Membership information");
         table(out, status, StatusText::hex, StatusText::address);
         return out.toString();
+    }
+
+    /** Returns the version of all members, or the members of each version. */
+    private static String versions(ClusterStatus status) {
+        Map<String, String> names = status.view().members().stream()
+                .collect(Collectors.groupingBy(
+                        member -> member.version()
+                                .map(version -> "Quorate " + version)
+                                .orElse("an older Quorate or Corosync"),
+                        TreeMap::new,
+                        Collectors.mapping(Member::name, Collectors.joining(", "))));
+        return names.entrySet().stream()
+                .map(each -> each.getKey() + " on " + (names.size() == 1 ? "all members" : each.getValue()))
+                .collect(Collectors.joining("; "));
     }
 
     /** Returns only the membership table, with decimal ids and names. */

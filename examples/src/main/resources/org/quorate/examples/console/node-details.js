@@ -18,7 +18,8 @@ export function showNode(id) {
 
 function details(node, close) {
   const { links, members, nodeId: self } = load('GET /cluster', state.heardAt).value ?? state.status;
-  const attributes = members.find((each) => each.nodeId === node.nodeId)?.attributes;
+  const member = members.find((each) => each.nodeId === node.nodeId);
+  const software = member && { Software: member.version ? `Quorate ${member.version}` : 'an older Quorate or Corosync' };
   const action = (text, edit, options) => {
     const replaceSheet = () => {
       close();
@@ -32,7 +33,7 @@ function details(node, close) {
     return html`<h3>Link ${number}: ${action(address, () => editAddress(node, number), options)}</h3>
       ${when(link, () => linkFacts(link))}`;
   };
-  return html`${facts({ ...attributes, 'Node id': node.nodeId, Votes: node.votes })}
+  return html`${facts({ ...member?.attributes, 'Node id': node.nodeId, Votes: node.votes, ...software })}
     <div class="actions">
       ${action('Change votes', editVotes)}
       ${action(node.nodeId === self ? 'Leave the cluster' : 'Remove from the cluster', removeNode)}
