@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.ReplicaMessage.Report;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * What the members of a view conclude from its messages: with which log the epoch starts, which entries follow, and
@@ -29,7 +30,9 @@ class Agreement {
 
     private @Nullable Report source;
     private Electorate electorate = Electorate.of(Electorate.NOBODY);
+    /** Of the epoch's log; never falls. */
     private long length;
+    /** Never falls, and is at most the length. */
     private long committed;
 
     Agreement(ViewId view, List<GroupMember> members) {
@@ -141,6 +144,9 @@ class Agreement {
             if (position > last && position <= length && isMajority(holders(position), electorate)) last = position;
         }
         if (last == committed) return;
+        if (last < committed || last > length)
+            throw new BrokenInvariantException(
+                    "entry " + last + " is committed after " + committed + ", in a log of length " + length);
         committed = last;
         electorate = electorate.committed(committed);
         advance();
@@ -183,8 +189,7 @@ class Agreement {
 
     /** Compares the logs of two reports by their age. */
     int compare(Report one, Report other) {
-        int byEpoch = one.epoch().compareTo(other.epoch());
-        return byEpoch != 0 ? byEpoch : Long.compare(one.length(), other.length());
+        return one.end().compareTo(other.end());
     }
 
     boolean isMajority(Set<UUID> replicas, Electorate wanted) {

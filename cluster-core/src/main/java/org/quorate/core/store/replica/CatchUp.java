@@ -2,8 +2,11 @@ package org.quorate.core.store.replica;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.core.store.replica.ReplicaMessage.Entries;
+import org.quorate.core.store.replica.ReplicaMessage.Report;
 import org.quorate.core.store.replica.ReplicaMessage.SnapshotEnd;
 import org.quorate.core.store.replica.ReplicaMessage.SnapshotPiece;
 import org.quorate.core.store.replica.ReplicaMessage.Transfer;
@@ -47,6 +50,32 @@ final class CatchUp {
         if (restoration == null) restoration = machine.restore();
         if (transfer instanceof SnapshotPiece next) restoration.add(next.piece());
         else if (transfer instanceof SnapshotEnd end) checkpoint = end.checkpoint();
+    }
+
+    /**
+     * Whether the source's log lacks entries that this replica has applied. Otherwise its last epoch would begin after
+     * them, and a snapshot would contain all their requests.
+     */
+    boolean hasDiverged(Replica replica, Report source) {
+        if (checkpoint != null) {
+            SortedMap<UUID, Long> theirs = checkpoint.lastNumbers();
+            return checkpoint.position() < replica.applied.position()
+                    || replica.applied.checkpoint().lastNumbers().entrySet().stream()
+                            .anyMatch(own -> own.getValue() > theirs.getOrDefault(own.getKey(), 0L));
+        }
+        if (replica.applied.position() > source.length()) return true;
+        return replica.applied.position() > 0
+                && source.epoch().compareTo(replica.log.epoch()) > 0
+                && received.stream()
+                        .noneMatch(entry -> entry instanceof LogEntry.Epoch first
+                                && first.epoch().equals(source.epoch()));
+    }
+
+    /** Whether the transfer ends within the log of the epoch, as that of a source does. */
+    boolean fits(long applied, long length) {
+        if (checkpoint == null) return received.isEmpty() || applied + received.size() == length;
+        return checkpoint.position() <= length + ordered.size()
+                && received.size() == Math.max(0, length - checkpoint.position());
     }
 
     /** Whether the entries up to {@code length} are complete, behind the snapshot or else behind {@code applied}. */

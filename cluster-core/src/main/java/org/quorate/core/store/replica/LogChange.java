@@ -1,6 +1,8 @@
 package org.quorate.core.store.replica;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.UUID;
 
 /**
@@ -12,12 +14,29 @@ import java.util.UUID;
  * @param first entries before this position are deleted
  * @param from entries from this position on are replaced by {@code entries}
  * @param entries the entries from position {@code from} on
+ * @param confirmed how far the replicas have confirmed their logs; saved with a new checkpoint
  */
 public record LogChange(
-        UUID store, ViewId epoch, Checkpoint checkpoint, long first, long from, List<LogEntry> entries) {
-    /** Takes a copy. */
+        UUID store,
+        ViewId epoch,
+        Checkpoint checkpoint,
+        long first,
+        long from,
+        List<LogEntry> entries,
+        SortedMap<UUID, LogEnd> confirmed) {
+    /** Takes a copy of the entries; {@code confirmed} must not be changed. */
     public LogChange {
         entries = List.copyOf(entries);
+    }
+
+    /** Creates a transaction that knows nothing of other replicas. */
+    public LogChange(UUID store, ViewId epoch, Checkpoint checkpoint, long first, long from, List<LogEntry> entries) {
+        this(store, epoch, checkpoint, first, from, entries, Collections.emptySortedMap());
+    }
+
+    /** Returns this transaction with another part of the log. */
+    public LogChange with(long newFirst, long newFrom, List<LogEntry> newEntries) {
+        return new LogChange(store, epoch, checkpoint, newFirst, newFrom, newEntries, confirmed);
     }
 
     /** Returns the position of the last entry on disk after this transaction. */

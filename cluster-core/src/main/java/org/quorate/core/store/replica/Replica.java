@@ -1,10 +1,7 @@
 package org.quorate.core.store.replica;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.quorate.NodeId;
-import org.quorate.core.store.replica.ReplicaMessage.Report;
 
 /** The parts of a replica that last longer than a view. */
 final class Replica {
@@ -18,8 +15,7 @@ final class Replica {
     final VoterChanges voterChanges;
     final Reads reads = new Reads();
     final TieBreak tieBreak = new TieBreak();
-    /** The last report of each replica in any view. */
-    final SortedMap<UUID, Report> lastReports = new TreeMap<>();
+    final Recall recall;
 
     Replica(NodeId node, DurableState disk, StateMachine machine, ReplicaLimits limits) {
         this.id = disk.replica();
@@ -29,6 +25,7 @@ final class Replica {
         log = new ReplicaLog(disk, limits);
         applied = new AppliedState(machine, disk.checkpoint());
         requests = new OwnRequests(id, node);
+        recall = new Recall(disk.confirmed());
         voterChanges = new VoterChanges(id, node);
     }
 

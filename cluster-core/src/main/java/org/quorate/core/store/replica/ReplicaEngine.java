@@ -104,7 +104,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         return ReplicaStatus.of(replica, session);
     }
 
-    /** Returns the number of messages that were ignored because they were malformed. */
+    /** Returns the number of messages that were ignored because they were malformed or impossible. */
     public long malformedMessages() {
         return malformedMessages;
     }
@@ -139,8 +139,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     private void onMessage(ReplicaInput.Message message, Effects<ReplicaEffect> out) {
         if (session == null) return;
         Optional<ReplicaMessage> decoded = ReplicaMessageCodec.decode(message.payload());
-        if (decoded.isPresent()) session.receive(message.sender(), decoded.get(), out);
-        else malformedMessages++;
+        if (decoded.isEmpty() || !session.receive(message.sender(), decoded.get(), out)) malformedMessages++;
     }
 
     private void onWritten(Effects<ReplicaEffect> out) {
@@ -208,7 +207,8 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         diskDeadline = nowNanos + DISK_TIMEOUT_NANOS;
         boolean isCheckpointDue = nextCheckpoint <= nowNanos || replica.log.needsCheckpoint();
         if (isCheckpointDue) nextCheckpoint = nowNanos + CHECKPOINT_INTERVAL_NANOS;
-        out.add(new Write(replica.log.write(replica.applied.checkpoint(), isCheckpointDue)));
+        out.add(new Write(
+                replica.log.write(replica.applied.checkpoint(), replica.recall.confirmed(), isCheckpointDue)));
     }
 
     @Override

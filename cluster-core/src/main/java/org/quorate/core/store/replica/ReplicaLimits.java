@@ -9,7 +9,12 @@ package org.quorate.core.store.replica;
  * @param pieceBytes the maximum size of a piece of a transfer. Only a single entry can be larger
  * @param waitingBytes if more entries are waiting for the disk or for a transfer, the replica leaves the group for a
  *     while
+ * @param rules the newest {@link Rules} that the replica applies
  */
-record ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes) {
+record ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes, int rules) {
     static final ReplicaLimits DEFAULT = new ReplicaLimits(10_000, 8 << 20, 64 << 10, 16 << 20);
+
+    ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes) {
+        this(keptEntries, keptBytes, pieceBytes, waitingBytes, Rules.NEWEST);
+    }
 }

@@ -2,8 +2,11 @@ package org.quorate.core.store.replica;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * The log of this replica as it will be on disk when all transactions are done. Groups everything that waits into the
@@ -12,12 +15,18 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaLog {
     private final ReplicaLimits limits;
     private UUID store;
+    /** Never falls. */
     private ViewId epoch;
+    /** See {@link DurableState#doubt}. */
+    private String doubt;
+
     /** The position of the first entry. */
     private long first;
 
     private final ArrayList<LogEntry> entries;
+    /** Never falls, and is at most the length. */
     private long applied;
+
     private long appliedBytes;
 
     /** Entries from here on are neither on disk nor in the transaction that is under way. */
@@ -30,6 +39,7 @@ final class ReplicaLog {
     /** The checkpoint of the last transaction. */
     private Checkpoint checkpoint;
 
+    private SortedMap<UUID, LogEnd> confirmed;
     /** The position of the first entry on disk. */
     private long writtenFirst;
 
@@ -40,6 +50,8 @@ final class ReplicaLog {
         this.limits = limits;
         store = disk.store();
         epoch = disk.epoch();
+        doubt = disk.doubt();
+        confirmed = disk.confirmed();
         first = disk.first();
         entries = new ArrayList<>(disk.log());
         unwrittenFrom = length() + 1;
@@ -56,6 +68,11 @@ final class ReplicaLog {
     /** Returns the view in which the log was confirmed last. */
     ViewId epoch() {
         return epoch;
+    }
+
+    /** Returns why the disk may have forgotten a part of this log; empty if nothing suggests that. */
+    String doubt() {
+        return doubt;
     }
 
     long first() {
@@ -83,6 +100,8 @@ final class ReplicaLog {
 
     /** Deletes the entries after {@code length}. They are not applied. */
     void truncate(long length) {
+        if (length < applied)
+            throw new BrokenInvariantException("the log is cut at " + length + ", but " + applied + " is applied");
         if (length >= length()) return;
         entries.subList((int) (length + 1 - first), entries.size()).clear();
         unwrittenFrom = Math.min(unwrittenFrom, length + 1);
@@ -90,6 +109,8 @@ final class ReplicaLog {
 
     /** Deletes all entries, because a snapshot has replaced those up to {@code position}. */
     void restart(long position) {
+        if (position < applied)
+            throw new BrokenInvariantException("the applied position falls from " + applied + " to " + position);
         entries.clear();
         first = position + 1;
         unwrittenFrom = first;
@@ -102,6 +123,9 @@ final class ReplicaLog {
      * do not count as waiting.
      */
     void confirm(UUID newStore, ViewId newEpoch) {
+        if (newEpoch.compareTo(epoch) < 0)
+            throw new BrokenInvariantException("the epoch of the log falls from " + epoch + " to " + newEpoch);
+        doubt = "";
         unwrittenBytes = 0;
         store = newStore;
         epoch = newEpoch;
@@ -110,6 +134,9 @@ final class ReplicaLog {
 
     /** Entries up to {@code position} are applied. Deletes the oldest ones above the limits. */
     void applied(long position) {
+        if (position < applied || position > length())
+            throw new BrokenInvariantException(
+                    "entry " + position + " is applied after " + applied + ", in a log of length " + length());
         while (applied < position) appliedBytes += LogEntryCodec.bytes(get(++applied));
         int surplus = 0;
         while (applied - first - surplus >= limits.keptEntries() || appliedBytes > limits.keptBytes())
@@ -152,15 +179,18 @@ final class ReplicaLog {
      * Returns the next transaction. Call it only while none is under way.
      *
      * @param newest replaces the checkpoint if that is due. Old entries are deleted at the same time
+     * @param known how far the replicas have confirmed their logs; saved with the checkpoint
      * @param isCheckpointDue must be true if {@link #needsCheckpoint} is
      */
-    LogChange write(Checkpoint newest, boolean isCheckpointDue) {
+    LogChange write(Checkpoint newest, SortedMap<UUID, LogEnd> known, boolean isCheckpointDue) {
         if (isCheckpointDue) {
             checkpoint = newest;
+            confirmed = new TreeMap<>(known);
             writtenFirst = first;
         }
         long from = Math.max(first, unwrittenFrom);
-        LogChange change = new LogChange(store, epoch, checkpoint, writtenFirst, from, range(from - 1, length()));
+        LogChange change =
+                new LogChange(store, epoch, checkpoint, writtenFirst, from, range(from - 1, length()), confirmed);
         unwrittenFrom = length() + 1;
         writingBytes = unwrittenBytes;
         unwrittenBytes = 0;

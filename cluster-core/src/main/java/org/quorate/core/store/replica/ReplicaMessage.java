@@ -8,8 +8,13 @@ import java.util.UUID;
  *
  * @param store the sender's store, or {@link DurableState#NO_STORE}
  * @param view the sender's view. In other views the message is ignored
+ * @param rules the newest {@link Rules} that the sender knows
  */
-record ReplicaMessage(UUID store, ViewId view, Body body) {
+record ReplicaMessage(UUID store, ViewId view, Body body, int rules) {
+    ReplicaMessage(UUID store, ViewId view, Body body) {
+        this(store, view, body, Rules.NEWEST);
+    }
+
     sealed interface Body {}
 
     /**
@@ -31,7 +36,14 @@ record ReplicaMessage(UUID store, ViewId view, Body body) {
             long digest,
             Electorate electorate,
             boolean mayContinueAlone)
-            implements Body {}
+            implements Body {
+        LogEnd end() {
+            return new LogEnd(epoch, length);
+        }
+    }
+
+    /** The report that a replica holds back, because it may have forgotten something; see {@link Doubts}. */
+    record Doubt(Report report) implements Body {}
 
     /** Appends an entry to the log of the epoch: a request, or new voters. */
     record Append(LogEntry entry) implements Body {}
@@ -47,7 +59,10 @@ record ReplicaMessage(UUID store, ViewId view, Body body) {
     /** The snapshot is complete, and has the data of this checkpoint. */
     record SnapshotEnd(UUID receiver, Checkpoint checkpoint) implements Transfer {}
 
-    /** The next entries, from the one after the snapshot or after the receiver's last applied entry. */
+    /**
+     * The next entries, from the one after the snapshot or after the receiver's last applied entry. None means that the
+     * receiver has applied entries which the source's log lacks.
+     */
     record Entries(UUID receiver, List<LogEntry> entries) implements Transfer {
         /** Takes a copy. */
         Entries {

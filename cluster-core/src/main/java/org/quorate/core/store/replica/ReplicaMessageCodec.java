@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.quorate.core.store.replica.ReplicaMessage.Append;
 import org.quorate.core.store.replica.ReplicaMessage.Body;
+import org.quorate.core.store.replica.ReplicaMessage.Doubt;
 import org.quorate.core.store.replica.ReplicaMessage.Entries;
 import org.quorate.core.store.replica.ReplicaMessage.Newer;
 import org.quorate.core.store.replica.ReplicaMessage.Report;
@@ -23,12 +24,15 @@ import org.quorate.core.store.replica.ReplicaMessage.SnapshotPiece;
  * <caption>Layout</caption>
  * <tr><th>offset</th><th>size</th><th>field</th></tr>
  * <tr><td>0</td><td>1</td><td>version of the format: 1</td></tr>
- * <tr><td>1</td><td>1</td><td>newest version that the sender can read; ignored by version 1</td></tr>
+ * <tr><td>1</td><td>1</td><td>newest {@link Rules} that the sender knows</td></tr>
  * <tr><td>2</td><td>16</td><td>store</td></tr>
  * <tr><td>18</td><td>16</td><td>view</td></tr>
  * <tr><td>34</td><td>1</td><td>kind: 1 report, 2 append, 3 snapshot piece, 4 end of snapshot, 5 entries</td></tr>
  * <tr><td>35</td><td></td><td>the fields of the record, in its order. Lists begin with their length in 4 bytes</td></tr>
  * </table>
+ *
+ * <p>A {@link Doubt} is a report in whose view the highest bit of the change is set. A release that does not know it
+ * takes it for a message of another view, which it ignores.
  */
 final class ReplicaMessageCodec {
     private static final byte VERSION = 1;
@@ -40,17 +44,25 @@ final class ReplicaMessageCodec {
     private static final byte SNAPSHOT_END = 4;
     private static final byte ENTRIES = 5;
 
+    private static final long DOUBT = Long.MIN_VALUE;
     private static final int NUMBER_BYTES = 16 + 8;
 
     private ReplicaMessageCodec() {}
 
     static byte[] encode(ReplicaMessage message) {
+        if (message.body() instanceof Doubt doubt)
+            return encode(
+                    new ReplicaMessage(message.store(), toggleDoubt(message.view()), doubt.report(), message.rules()));
         byte[] bytes = new byte[HEADER_BYTES + bytes(message.body())];
-        ByteBuffer out = Fields.of(bytes).put(VERSION).put(VERSION);
+        ByteBuffer out = Fields.of(bytes).put(VERSION).put((byte) message.rules());
         Fields.put(out, message.store());
         Fields.put(out, message.view());
         write(out, message.body());
         return bytes;
+    }
+
+    private static ViewId toggleDoubt(ViewId view) {
+        return new ViewId(view.ring(), view.change() ^ DOUBT);
     }
 
     private static int bytes(Body body) {
@@ -106,14 +118,17 @@ final class ReplicaMessageCodec {
     static Optional<ReplicaMessage> decode(byte[] bytes) {
         try {
             ByteBuffer in = Fields.of(bytes);
-            int version = in.get();
-            in.get();
+            int version = Byte.toUnsignedInt(in.get());
+            int rules = Math.max(Rules.FIRST, Byte.toUnsignedInt(in.get()));
             UUID store = Fields.uuid(in);
             ViewId view = Fields.view(in);
             if (version < 1) return Optional.empty();
-            if (version > VERSION) return Optional.of(new ReplicaMessage(store, view, new Newer(version)));
+            if (version > VERSION) return Optional.of(new ReplicaMessage(store, view, new Newer(version), rules));
             Body body = body(in);
-            return in.hasRemaining() ? Optional.empty() : Optional.of(new ReplicaMessage(store, view, body));
+            if (in.hasRemaining()) return Optional.empty();
+            if (body instanceof Report report && (view.change() & DOUBT) != 0)
+                return Optional.of(new ReplicaMessage(store, toggleDoubt(view), new Doubt(report), rules));
+            return Optional.of(new ReplicaMessage(store, view, body, rules));
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

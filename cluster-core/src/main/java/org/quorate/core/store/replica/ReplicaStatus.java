@@ -1,11 +1,13 @@
 package org.quorate.core.store.replica;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.GroupMember;
@@ -42,6 +44,11 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
                 boolean isVoter = voters.containsKey(each.getKey());
                 all.add(new StoreReplica(each.getValue().node(), isVoter, state(agreement, each.getKey())));
             }
+        if (session != null)
+            session.doubts()
+                    .waiting()
+                    .forEach((each, node) ->
+                            all.add(new StoreReplica(node, absent.remove(each) != null, State.WAITING)));
         for (NodeId each : absent.values()) all.add(new StoreReplica(each, true, State.AWAY));
         all.sort(Comparator.comparing(StoreReplica::node));
         return List.copyOf(all);
@@ -58,10 +65,12 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
                     ? "this node's disk is full or too slow"
                     : "this node is not connected to the other replicas";
         if (!session.problem().isEmpty()) return session.problem();
-        if (session.store().equals(DurableState.NO_STORE)) return "the cluster has no store yet";
+        if (session.store().equals(DurableState.NO_STORE)) return withoutStore(replica, session);
         if (session.isServing()) return "this node is not quorate";
         if (session.agreement().isStarted()) return "this node receives what it has missed";
         if (!session.otherStore().isEmpty()) return session.otherStore();
+        if (!session.doubts().waiting().isEmpty() && !session.doubts().awaited().isEmpty())
+            return inDoubt(replica, session);
         List<NodeId> away = replicas.stream()
                 .filter(each -> each.isVoter() && each.state() == State.AWAY)
                 .map(StoreReplica::node)
@@ -73,7 +82,32 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
         return replaced.isEmpty()
                 ? "no majority of the replicas is connected; those of nodes " + away + " are missing"
                 : "the replicas of nodes " + replaced
-                        + " are new, and the others are no majority; if the former data of"
-                        + " these nodes is lost, run \"store continue\" on the node with the highest version";
+                        + " are new, and the others are no majority" + missing(away, replaced)
+                        + "; if the former data of these nodes is lost, run \"store continue\" on the node with the highest version";
+    }
+
+    private static String missing(List<NodeId> away, List<NodeId> replaced) {
+        List<NodeId> missing =
+                away.stream().filter(each -> !replaced.contains(each)).toList();
+        return missing.isEmpty() ? "" : " without those of nodes " + missing + ", for which the store waits";
+    }
+
+    private static String withoutStore(Replica replica, ViewSession session) {
+        Collection<NodeId> lost = session.doubts().waiting().values();
+        if (lost.isEmpty() && replica.log.doubt().isEmpty()) return "the cluster has no store yet";
+        String what = replica.log.doubt().isEmpty()
+                ? "the replicas of nodes " + new TreeSet<>(lost) + " are lost"
+                : "this node's replica is lost (" + replica.log.doubt() + ")";
+        return what + ", and no connected node has another one; start a node that has, or else run \"store create\""
+                + " for an empty store and \"store import\" for a backup";
+    }
+
+    private static String inDoubt(Replica replica, ViewSession session) {
+        String what = session.isHeldBack()
+                ? "this node's replica may have lost changes (" + replica.log.doubt() + ") and waits"
+                : "the replicas of nodes "
+                        + new TreeSet<>(session.doubts().waiting().values()) + " may have lost changes and wait";
+        return what + " for those of nodes " + session.doubts().awaited() + "; start these nodes, or if their data is"
+                + " lost, run \"store continue\" on the node with the highest version";
     }
 }

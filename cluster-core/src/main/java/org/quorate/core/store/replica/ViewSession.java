@@ -1,7 +1,6 @@
 package org.quorate.core.store.replica;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,9 +16,12 @@ import org.quorate.core.store.replica.ReplicaEffect.Note;
 import org.quorate.core.store.replica.ReplicaEffect.StartOver;
 import org.quorate.core.store.replica.ReplicaMessage.Append;
 import org.quorate.core.store.replica.ReplicaMessage.Body;
+import org.quorate.core.store.replica.ReplicaMessage.Doubt;
+import org.quorate.core.store.replica.ReplicaMessage.Entries;
 import org.quorate.core.store.replica.ReplicaMessage.Newer;
 import org.quorate.core.store.replica.ReplicaMessage.Report;
 import org.quorate.core.store.replica.ReplicaMessage.Transfer;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 
 /**
@@ -29,17 +31,19 @@ import org.quorate.engine.Effects;
 final class ViewSession {
     private final Replica replica;
     private final Agreement agreement;
-    private final Transfers transfers;
+    private final Source source;
+    private final Doubts doubts;
     /** The store of this view: that of the disk, or the first one that a replica without a store meets. */
     private UUID store;
 
     /** Null when the log is that of the epoch. */
     private @Nullable CatchUp catchUp;
 
+    private boolean hasAnnounced;
     private boolean hasReported;
     private boolean hasReportedToContinue;
     private boolean isEstablished;
-    /** The members that have reported, also those of another store. */
+    /** The members that have reported or announced a report, also those of another store. */
     private final Set<GroupMember> reported = new HashSet<>();
 
     private boolean isProposing;
@@ -52,13 +56,18 @@ final class ViewSession {
     ViewSession(Replica replica, Agreement agreement) {
         this.replica = replica;
         this.agreement = agreement;
-        transfers = new Transfers(replica.limits.pieceBytes());
+        source = new Source(replica, agreement);
+        doubts = new Doubts(agreement);
         store = replica.log.store();
         catchUp = new CatchUp(replica.machine);
     }
 
     Agreement agreement() {
         return agreement;
+    }
+
+    Doubts doubts() {
+        return doubts;
     }
 
     UUID store() {
@@ -100,23 +109,27 @@ final class ViewSession {
         return catchUp == null ? 0 : catchUp.bytes();
     }
 
-    void receive(GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
-        if (!message.view().equals(agreement.view())) return;
+    /** Returns false if no replica that follows the rules can have sent the message. It then has no effect. */
+    boolean receive(GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
+        if (!message.view().equals(agreement.view())) return true;
         Body body = message.body();
-        if (body instanceof Report) reported.add(sender);
-        if (!problem.isEmpty() || !isOfThisStore(sender, message, out)) return;
-        if (body instanceof Report report) onReport(sender, report, out);
+        if (body instanceof Report || body instanceof Doubt) reported.add(sender);
+        if (!problem.isEmpty() || !isOfThisStore(sender, message, out)) return true;
+        if (body instanceof Transfer transfer) return onTransfer(sender, transfer, out);
+        if (body instanceof Report report) onReport(sender, report, message.rules(), out);
+        else if (body instanceof Doubt doubt) doubts.add(sender.node(), doubt.report());
         else if (body instanceof Append append) onAppend(sender, append.entry());
-        else if (body instanceof Transfer transfer) onTransfer(sender, transfer, out);
         else if (body instanceof Newer newer)
             stop(
                     "node " + sender.node() + " runs a newer release, whose messages (format " + newer.version()
                             + ") this node cannot read; update this node",
                     out);
+        return true;
     }
 
     private boolean isOfThisStore(GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
-        if (message.store().equals(DurableState.NO_STORE)) return message.body() instanceof Report;
+        if (message.store().equals(DurableState.NO_STORE))
+            return message.body() instanceof Report || message.body() instanceof Doubt;
         if (store.equals(DurableState.NO_STORE)) store = message.store();
         if (store.equals(message.store())) return true;
         if (otherStore.isEmpty()) {
@@ -137,22 +150,34 @@ final class ViewSession {
         out.add(new Note(true, why));
     }
 
-    private void onReport(GroupMember sender, Report report, Effects<ReplicaEffect> out) {
+    private void onReport(GroupMember sender, Report report, int rules, Effects<ReplicaEffect> out) {
         boolean isNew = !agreement.reports().containsKey(report.replica());
         Optional<GroupMember> other = agreement.add(sender, report);
         if (other.isPresent()) {
             if (sender.node().equals(replica.node)) stopAsCopy(other.get().node(), out);
             return;
         }
-        Report last = replica.lastReports.put(report.replica(), report);
-        if (last != null && agreement.compare(last, report) > 0)
+        if (report.replica().equals(replica.id) && catchUp != null && !isOwn(report)) {
+            stop("node " + sender.node() + " has reported for this node's replica, but with another log", out);
+            return;
+        }
+        if (isNew) source.knows(report.replica(), rules);
+        LogEnd before = replica.recall.add(report);
+        if (before != null)
             out.add(new Note(
                     true,
-                    "the disk of node " + sender.node() + " has lost changes that it had confirmed; "
-                            + "after restoring a backup or a virtual machine, run \"store reset\" there"));
+                    "the disk of node " + sender.node() + " has lost changes that it had confirmed: it had " + before
+                            + ", and now ends with " + report.end() + "; check that disk, and after restoring a backup"
+                            + " or a virtual machine, run \"store reset\" there"));
         if (!agreement.isStarted()) start(out);
         else if (isNew) bringIntoStep(report, out);
         compareData(out);
+    }
+
+    /** Whether a report describes this replica, which does not change before it has the log of the epoch. */
+    private boolean isOwn(Report report) {
+        return report.end().equals(new LogEnd(replica.log.epoch(), replica.log.length()))
+                && report.applied() == replica.applied.position();
     }
 
     /** Replicas that have applied the same entries must have the same data. */
@@ -183,34 +208,54 @@ final class ViewSession {
 
     /** Whoever has the source's log continues with it. The source sends the others what they lack. */
     private void bringIntoStep(Report report, Effects<ReplicaEffect> out) {
-        Report source = agreement.source();
-        boolean isSame = report.epoch().equals(source.epoch()) && report.length() == source.length();
-        boolean isComplete = isSame || report.applied() >= source.length();
+        long length = agreement.source().length();
+        boolean isComplete = report.end().equals(agreement.source().end()) || report.applied() >= length;
+        if (report.applied() > length && !report.replica().equals(replica.id))
+            out.add(new Note(
+                    true,
+                    "the store has lost changes that were confirmed: node "
+                            + reporters().get(report.replica())
+                            + " has applied " + report.applied() + " entries, but the log has only " + length
+                            + "; see \"store status\" on that node"));
         if (isComplete && report.replica().equals(replica.id) && catchUp != null) install(catchUp, out);
-        else if (!isComplete && source.replica().equals(replica.id)) transfer(report, source.length());
+        else if (!isComplete && isSource()) source.bringIntoStep(report);
     }
 
-    private void transfer(Report report, long length) {
-        ReplicaLog log = replica.log;
-        if (report.applied() + 1 >= log.first()) {
-            transfers.add(report.replica(), log.range(report.applied(), length));
-            return;
-        }
-        Checkpoint checkpoint = replica.applied.checkpoint();
-        List<LogEntry> behind = checkpoint.position() < length ? log.range(checkpoint.position(), length) : List.of();
-        transfers.add(report.replica(), replica.machine.snapshot(), checkpoint, behind);
-    }
-
-    private void onTransfer(GroupMember sender, Transfer transfer, Effects<ReplicaEffect> out) {
-        if (sender.node().equals(replica.node)) transfers.delivered();
-        if (catchUp == null || !agreement.isStarted() || !transfer.receiver().equals(replica.id)) return;
+    /** Returns false if the sender is not the source. */
+    private boolean onTransfer(GroupMember sender, Transfer transfer, Effects<ReplicaEffect> out) {
+        if (!agreement.isStarted()
+                || !sender.equals(agreement.senders().get(agreement.source().replica()))) return false;
+        if (isSource()) source.delivered();
+        if (catchUp == null || !transfer.receiver().equals(replica.id)) return true;
         catchUp.receive(transfer);
-        if (catchUp.isComplete(replica.applied.position(), agreement.source().length())) install(catchUp, out);
+        if (transfer instanceof Entries next && next.entries().isEmpty()) stopAsDiverged(out);
+        else if (catchUp.isComplete(
+                replica.applied.position(), agreement.source().length())) install(catchUp, out);
+        return true;
+    }
+
+    private boolean isSource() {
+        return agreement.isStarted() && agreement.source().replica().equals(replica.id);
+    }
+
+    /** This replica has the only copy of committed changes, so it keeps its data. */
+    private void stopAsDiverged(Effects<ReplicaEffect> out) {
+        stop(
+                "the other replicas have lost changes that were confirmed, and only this node still has them (was a disk"
+                        + " or a virtual machine set back?); save them with \"store export\" on this node, then run"
+                        + " \"store reset\" here to follow the others",
+                out);
     }
 
     /** The beginning of the log, what was ordered since, and the epoch become durable in one transaction. */
     private void install(CatchUp received, Effects<ReplicaEffect> out) {
-        if (!received.finish(replica.log, replica.applied, agreement.source().length())) {
+        long length = agreement.source().length();
+        if (replica.log.epoch().compareTo(agreement.view()) > 0 || received.hasDiverged(replica, agreement.source())) {
+            stopAsDiverged(out);
+            return;
+        }
+        if (!received.fits(replica.applied.position(), length)
+                || !received.finish(replica.log, replica.applied, length)) {
             stop("the data that this node has received is damaged", out);
             return;
         }
@@ -240,17 +285,30 @@ final class ViewSession {
     void proceed(Effects<ReplicaEffect> out) {
         if (!problem.isEmpty()) return;
         if (hasNews() && !replica.log.isBusy()) report(out);
-        transfers.next().ifPresent(piece -> multicast(piece, out));
         if (catchUp != null) return;
-        applyCommitted();
+        applyCommitted(out);
+        if (!problem.isEmpty()) return;
+        source.nextPiece().ifPresent(piece -> multicast(piece, out));
         if (isServing()) serve(out);
         for (Request request : replica.requests.toSend(agreement.view())) multicast(new Append(request), out);
     }
 
     private void report(Effects<ReplicaEffect> out) {
         NodeId owner = replica.electorate().voters().getOrDefault(replica.id, replica.node);
-        if (owner.equals(replica.node)) report(replica.log.epoch(), replica.log.length(), out);
-        else stopAsCopy(owner, out);
+        if (!owner.equals(replica.node)) stopAsCopy(owner, out);
+        else if (!isHeldBack()) report(replica.log.epoch(), replica.log.length(), out);
+        else if (!hasAnnounced) multicast(new Doubt(newReport(replica.log.epoch(), replica.log.length())), out);
+        hasAnnounced = true;
+    }
+
+    /**
+     * Whether this replica must not report yet. One that replaces a lost replica has no vote, but its report would let
+     * the members create a new store, as if they had never had one.
+     */
+    boolean isHeldBack() {
+        if (hasReported || replica.log.doubt().isEmpty()) return false;
+        boolean isReplacement = replica.log.store().equals(DurableState.NO_STORE);
+        return isReplacement ? store.equals(DurableState.NO_STORE) : !doubts.mayReport(replica.id);
     }
 
     /** Whether this replica has not reported yet, or may continue alone since then. */
@@ -262,20 +320,32 @@ final class ViewSession {
     private void report(ViewId epoch, long length, Effects<ReplicaEffect> out) {
         hasReported = true;
         hasReportedToContinue = replica.tieBreak.mayContinue(agreement.view());
+        multicast(newReport(epoch, length), out);
+    }
+
+    private Report newReport(ViewId epoch, long length) {
         Electorate electorate = agreement.isStarted() ? agreement.electorate() : replica.electorate();
         long applied = replica.applied.position();
         long digest = replica.machine.digest();
-        multicast(new Report(replica.id, epoch, length, applied, digest, electorate, hasReportedToContinue), out);
+        return new Report(replica.id, epoch, length, applied, digest, electorate, hasReportedToContinue);
     }
 
-    private void applyCommitted() {
+    private void applyCommitted(Effects<ReplicaEffect> out) {
         AppliedState applied = replica.applied;
-        while (applied.position() < agreement.committed()) {
+        if (agreement.committed() > replica.log.length())
+            throw new BrokenInvariantException(
+                    "entry " + agreement.committed() + " is committed, in a log of length " + replica.log.length());
+        while (applied.position() < agreement.committed() && applied.rules() <= replica.limits.rules()) {
             LogEntry entry = replica.log.get(applied.position() + 1);
             if (entry instanceof LogEntry.Voters change) replica.voterChanges.applied(applied.voters(), change);
             applied.apply(entry, request -> ticket(request));
         }
         replica.log.applied(applied.position());
+        if (applied.rules() > replica.limits.rules())
+            stop(
+                    "the store follows the rules of a newer release (version " + applied.rules()
+                            + "), which this node cannot apply; update this node",
+                    out);
     }
 
     private long ticket(Request request) {
@@ -290,6 +360,7 @@ final class ViewSession {
         replica.reads.serve(out);
         replica.tieBreak.serve(agreement.view(), out);
         replica.voterChanges.report(replica.applied.voters(), out);
+        if (isSource()) source.nextRules().ifPresent(change -> multicast(new Append(change), out));
         if (isProposing) return;
         replica.voterChanges.next(agreement).ifPresent(change -> {
             isProposing = true;
@@ -298,6 +369,7 @@ final class ViewSession {
     }
 
     private void multicast(Body body, Effects<ReplicaEffect> out) {
-        out.add(new Multicast(ReplicaMessageCodec.encode(new ReplicaMessage(store, agreement.view(), body))));
+        ReplicaMessage message = new ReplicaMessage(store, agreement.view(), body, replica.limits.rules());
+        out.add(new Multicast(ReplicaMessageCodec.encode(message)));
     }
 }

@@ -68,6 +68,8 @@ enum PlantedFault {
         }
     },
 
+    /** A replica whose disk shows signs of damage counts like any other. */
+    DAMAGED_VOTES(Focus.DAMAGE),
     /** A replica that has lost its disk comes back under its old id. */
     OLD_REPLICA_ID,
 
@@ -156,7 +158,7 @@ enum PlantedFault {
         @Override
         Body sent(SimulatedReplica node, Body body) {
             if (!(body instanceof Append append) || !(append.entry() instanceof Request request)) return body;
-            if (node.sentValues.add(TestMachine.value(request))) return body;
+            if (Rules.isChange(request) || node.sentValues.add(TestMachine.value(request))) return body;
             UUID other = node.world.newReplica();
             return new Append(new Request(other, 1, request.timeMillis(), request.writer(), request.command()));
         }
@@ -235,7 +237,9 @@ enum PlantedFault {
         /** Clusters with a quorum device. */
         DEVICE,
         /** Frequent changes of the voters. */
-        VOTERS
+        VOTERS,
+        /** Disks that are damaged while their nodes are down. */
+        DAMAGE
     }
 
     /** The histories in which the fault shows. */

@@ -1,6 +1,7 @@
 package org.quorate.core.store.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.SplittableRandom;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.ReplicaWorld.Tie;
 import org.quorate.core.store.replica.Truth.Answer;
+import org.quorate.engine.BrokenInvariantException;
 
 /** What replicas do in situations that an administrator knows. */
 class ReplicaEngineTest {
@@ -212,6 +214,168 @@ class ReplicaEngineTest {
         old.step(new ReplicaInput.Message(world.nodes.get(0).member, message));
         assertThat(old.notes).singleElement().asString().contains("node 1 runs a newer release");
         assertThat(old.isServing()).isFalse();
+    }
+
+    /** Nodes 1 and 2 have confirmed a value without node 3. Then all are down. */
+    private static long confirmWithoutNodeThree(ReplicaWorld world) {
+        world.nodes.get(2).crash();
+        world.form(world.nodes.subList(0, 2));
+        world.settle(3);
+        long value = world.nodes.get(0).submit(SECOND);
+        for (int round = 0; round < 3; round++)
+            for (SimulatedReplica each : world.nodes.subList(0, 2)) {
+                world.finishMessages(each);
+                each.written();
+            }
+        assertThat(world.truth(ReplicaWorld.STORE).answer(value)).isEqualTo(Answer.ACKNOWLEDGED);
+        world.nodes.subList(0, 2).forEach(SimulatedReplica::crash);
+        return value;
+    }
+
+    @Test
+    void aReplicaThatMayHaveForgottenWaitsAndSaysForWhom() {
+        ReplicaWorld world = world(3, 0, Tie.NOTHING);
+        confirmWithoutNodeThree(world);
+        SimulatedReplica damaged = world.nodes.get(0);
+        damaged.damageDisk(1);
+        assertThat(damaged.hasForgotten).isTrue();
+
+        restart(world, damaged);
+        restart(world, world.nodes.get(2));
+
+        assertThat(damaged.engine.status().problem())
+                .contains("may have lost changes (damaged) and waits for those of nodes [2]", "store continue");
+        assertThat(world.nodes.get(2).engine.status().problem())
+                .contains("nodes [1] may have lost changes and wait for those of nodes [2]");
+        assertThat(damaged.engine.canFound()).isTrue();
+
+        restart(world, world.nodes.get(1));
+
+        assertThat(world.nodes).allMatch(SimulatedReplica::isServing);
+        assertThat(damaged.disk.doubt()).isEmpty();
+    }
+
+    @Test
+    void ifAllAreInDoubtTheNewestLogContinues() {
+        ReplicaWorld world = world(3, 0, Tie.NOTHING);
+        confirmWithoutNodeThree(world);
+        for (SimulatedReplica each : world.nodes) each.damageDisk(1);
+
+        for (int i : new int[] {0, 2, 1}) restart(world, world.nodes.get(i));
+
+        assertThat(world.forgotten).isOne();
+        assertThat(world.nodes).allMatch(SimulatedReplica::isServing);
+    }
+
+    @Test
+    void lostReplicasAreNoFirstStart() {
+        ReplicaWorld world = world(0, 2, Tie.NOTHING);
+        SimulatedReplica fresh = world.nodes.get(0);
+        SimulatedReplica lost = world.nodes.get(1);
+        world.nodes.forEach(SimulatedReplica::crash);
+        fresh.loseDisk();
+        lost.ruinDisk();
+
+        restart(world, fresh);
+        restart(world, lost);
+
+        assertThat(lost.engine.status().problem()).contains("this node's replica is lost", "store create");
+        assertThat(fresh.engine.status().problem()).contains("the replicas of nodes [2] are lost");
+
+        lost.step(new ReplicaInput.Found(new UUID(5, 5)));
+        world.settle(3);
+
+        assertThat(world.nodes).allMatch(SimulatedReplica::isServing);
+    }
+
+    /** Whether the others' log is shorter or has grown since, and whether they still have its beginning. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0", "1, 5, 0", "20, 0, 0", "5, 10, 1", "5, 200, 0"})
+    void theOnlyReplicaThatHasConfirmedChangesKeepsThem(int lost, int later, int laterEpochs) {
+        ReplicaWorld world = world(3, 0, Tie.NOTHING);
+        SimulatedReplica restored = world.nodes.get(0);
+        SimulatedReplica intact = world.nodes.get(1);
+        SimulatedReplica behind = world.nodes.get(2);
+        behind.crash();
+        world.form(List.of(restored, intact));
+        world.settle(3);
+        Runnable setBack = restored.copyDisk();
+        for (int i = 0; i < lost; i++) intact.submit(SECOND);
+        world.settle(3);
+        restored.crash();
+        intact.crash();
+        DurableState kept = intact.disk;
+        setBack.run();
+        world.forgetTruth();
+        restart(world, restored);
+        restart(world, behind);
+        for (int i = 0; i < later; i++) behind.submit(SECOND);
+        world.settle(3);
+        for (int i = 0; i < laterEpochs; i++) world.form(List.of(restored, behind));
+        world.settle(3);
+
+        restart(world, intact);
+
+        assertThat(intact.engine.status().problem()).contains("only this node still has them", "store export");
+        assertThat(intact.notes).anyMatch(note -> note.contains("have lost changes that were confirmed"));
+        assertThat(intact.disk).isEqualTo(kept);
+        assertThat(intact.startsOver).isFalse();
+    }
+
+    @Test
+    void aDiskThatWasSetBackIsReportedAfterARestartOfAll() {
+        ReplicaWorld world = world(3, 0, Tie.NOTHING);
+        Runnable setBack = world.nodes.get(0).copyDisk();
+        world.nodes.get(1).submit(SECOND);
+        world.settle(3);
+        world.nodes.forEach(SimulatedReplica::crash);
+        setBack.run();
+
+        restart(world, world.nodes.get(1));
+        restart(world, world.nodes.get(0));
+
+        assertThat(world.nodes.get(1).notes)
+                .singleElement()
+                .asString()
+                .contains("the disk of node 1 has lost changes that it had confirmed");
+    }
+
+    @Test
+    void theRulesAreTheNewestThatAllReplicasKnow() {
+        ReplicaWorld world = world(3, 0, Tie.NOTHING);
+        SimulatedReplica first = world.nodes.get(0);
+        SimulatedReplica changing = world.nodes.get(2);
+        assertThat(first.engine.replica.applied.rules()).isEqualTo(Rules.NEWEST);
+        first.submit(SECOND);
+
+        changing.crash();
+        changing.loseDisk();
+        changing.rules = Rules.FIRST;
+        restart(world, changing);
+        assertThat(world.nodes).allMatch(SimulatedReplica::isServing);
+        assertThat(first.engine.replica.applied.rules()).isEqualTo(Rules.FIRST);
+
+        changing.crash();
+        world.form(world.nodes.subList(0, 2));
+        world.settle(3);
+        assertThat(first.engine.replica.applied.rules()).as("while it is away").isEqualTo(Rules.FIRST);
+
+        changing.rules = Rules.NEWEST;
+        restart(world, changing);
+        assertThat(world.nodes).allMatch(node -> node.engine.replica.applied.rules() == Rules.NEWEST);
+    }
+
+    @Test
+    void theLogNeverGoesBack() {
+        ReplicaLog log = world(1, 0, Tie.NOTHING).nodes.get(0).engine.replica.log;
+
+        assertThat(List.<Runnable>of(
+                        () -> log.truncate(log.length() - 1),
+                        () -> log.restart(log.length() - 1),
+                        () -> log.applied(log.length() - 1),
+                        () -> log.applied(log.length() + 1),
+                        () -> log.confirm(log.store(), ViewId.NONE)))
+                .allSatisfy(step -> assertThatThrownBy(step::run).isInstanceOf(BrokenInvariantException.class));
     }
 
     /** Creates a cluster that serves. */

@@ -22,12 +22,17 @@ final class ReplicaSimulation {
     final ReplicaWorld world;
     private final int voterChanges;
     private final int steps;
+    /** Whether disks get damaged. */
+    private final boolean isDamaging;
+    /** Whether nodes change between this release and the one before. */
+    private final boolean isMixed;
+
     private SimulatedReplica slowDisk;
     long done;
 
     ReplicaSimulation(long seed, PlantedFault fault, boolean isTraced) {
         random = new SplittableRandom(seed);
-        Focus focus = fault.focus == Focus.ANYTHING ? List.of(Focus.values()).get(random.nextInt(3)) : fault.focus;
+        Focus focus = fault.focus == Focus.ANYTHING ? List.of(Focus.values()).get(random.nextInt(4)) : fault.focus;
         world = switch (focus) {
             case ANYTHING ->
                 random.nextInt(8) == 0
@@ -38,7 +43,10 @@ final class ReplicaSimulation {
                         ? world(2, 0, 0, Tie.DEVICE, fault)
                         : world(4, 0, 2 * random.nextInt(2), Tie.DEVICE, fault);
             case VOTERS -> world(2 + 2 * random.nextInt(2), 1, 0, Tie.NOTHING, fault);
+            case DAMAGE -> world(2 + random.nextInt(4), 0, random.nextInt(2), Tie.NOTHING, fault);
         };
+        isDamaging = focus == Focus.DAMAGE || (fault == PlantedFault.NONE && random.nextInt(4) == 0);
+        isMixed = fault == PlantedFault.NONE && random.nextInt(4) == 0;
         if (isTraced) world.trace = new StringBuilder();
         voterChanges = focus == Focus.VOTERS ? 100 : random.nextInt(2) == 0 ? 20 : 0;
         steps = 100 + random.nextInt(random.nextBoolean() ? 400 : 2000);
@@ -61,7 +69,7 @@ final class ReplicaSimulation {
         boolean isHasty = random.nextBoolean();
         int rings = 1 + random.nextInt(isHasty ? 200 : random.nextBoolean() ? 5 : 40);
         int quietTimes = random.nextInt(isHasty ? 500 : 60);
-        int crashes = random.nextInt(10);
+        int crashes = random.nextInt(isDamaging || isMixed ? 30 : 10);
         int lostDisks = random.nextInt(4) == 0 ? 1 + random.nextInt(20) : 0;
         int groupChanges = random.nextInt(3) == 0 ? 6 : 0;
         int pauses = random.nextInt(3) == 0 ? 1 + random.nextInt(30) : 0;
@@ -72,6 +80,9 @@ final class ReplicaSimulation {
             if (!node.isUp) {
                 if (happens(50)) restart(node);
                 else if (happens(lostDisks)) node.loseDisk();
+                else if (isDamaging && happens(50)) node.damageDisk(random.nextInt(5));
+                else if (isDamaging && happens(1)) node.ruinDisk();
+                else if (isMixed && happens(40)) changeRelease(node);
                 continue;
             }
             world.advance(happens(pauses) ? random.nextLong(15 * ReplicaWorld.SECOND) : random.nextInt(2_000_000));
@@ -153,6 +164,12 @@ final class ReplicaSimulation {
         if (random.nextInt(10) != 0) node.open();
     }
 
+    /** The former release cannot open the files of this one. */
+    private void changeRelease(SimulatedReplica node) {
+        node.rules = node.rules == Rules.FIRST ? Rules.NEWEST : Rules.FIRST;
+        if (node.rules == Rules.FIRST) node.loseDisk();
+    }
+
     private void openOrClose(SimulatedReplica node) {
         if (node.engine == null) node.open();
         else if (random.nextInt(3) == 0) node.close();
@@ -177,7 +194,8 @@ final class ReplicaSimulation {
                 new TreeMap<>(node.agreement.electorate().voters());
         for (int i = 1 + random.nextInt(2); i > 0; i--) {
             SimulatedReplica other = any();
-            if (voters.remove(other.disk.replica()) == null) voters.put(other.disk.replica(), other.id);
+            boolean canCatchUp = other.rules == Rules.NEWEST; // a real one asks for its vote when it is in step
+            if (voters.remove(other.disk.replica()) == null && canCatchUp) voters.put(other.disk.replica(), other.id);
         }
         Append change = new Append(new LogEntry.Voters(voters));
         ReplicaMessage message = new ReplicaMessage(node.engine.store(), node.agreement.view(), change);
@@ -199,6 +217,10 @@ final class ReplicaSimulation {
             node.step(new ReplicaInput.Quorate(true));
         }
         world.settle(40);
+        for (SimulatedReplica node : world.nodes)
+            if (node.notes.stream()
+                    .anyMatch(note -> note.contains("that were confirmed") || note.contains("is damaged")))
+                throw new AssertionError("node " + node.id + " raises a false alarm: " + node.notes);
         if (!canServe()) return;
         for (int i = 0; i < 3 && !world.nodes.stream().allMatch(this::isVoter); i++) {
             for (SimulatedReplica node : world.nodes)
@@ -212,7 +234,7 @@ final class ReplicaSimulation {
         for (SimulatedReplica node : world.nodes) check(node);
     }
 
-    /** Whether the disks of a majority of the voters are there, according to the newest one. */
+    /** Whether the disks of all voters are there, or sound ones of a majority, according to the newest one. */
     private boolean canServe() {
         DurableState newest = null;
         TreeSet<UUID> present = new TreeSet<>();
@@ -222,9 +244,17 @@ final class ReplicaSimulation {
             int newer = newest == null ? 1 : disk.epoch().compareTo(newest.epoch());
             if (newer > 0 || (newer == 0 && disk.length() > newest.length())) newest = disk;
         }
-        Electorate voters =
-                new Replica(NodeId.of(1), newest, new TestMachine(world.nodes.get(0)), world.limits).electorate();
-        return new Agreement(ViewId.NONE, List.of()).isMajority(present, voters);
+        TreeSet<UUID> sound = new TreeSet<>(present);
+        for (SimulatedReplica node : world.nodes) if (!node.disk.doubt().isEmpty()) sound.remove(node.disk.replica());
+        for (SimulatedReplica node : world.nodes) {
+            if (!node.disk.epoch().equals(newest.epoch()) || node.disk.length() != newest.length()) continue;
+            Electorate voters = SimulatedReplica.electorate(node.disk);
+            boolean isComplete = !voters.voters().isEmpty()
+                    && present.containsAll(voters.voters().keySet())
+                    && present.containsAll(voters.former().keySet());
+            if (!isComplete && !new Agreement(ViewId.NONE, List.of()).isMajority(sound, voters)) return false;
+        }
+        return true;
     }
 
     private boolean isVoter(SimulatedReplica node) {
@@ -246,6 +276,8 @@ final class ReplicaSimulation {
                                         : !isVoter(node) && world.fault != PlantedFault.ONE_VOTER_AT_A_TIME
                                                 ? "does not vote"
                                                 : null;
+        int common = world.nodes.stream().mapToInt(each -> each.rules).min().orElseThrow();
+        if (problem == null && node.engine.replica.applied.rules() > common) problem = "has too new rules";
         if (problem != null) throw new AssertionError("after healing, node " + node.id + " " + problem);
     }
 }

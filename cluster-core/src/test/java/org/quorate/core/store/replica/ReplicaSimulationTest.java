@@ -29,6 +29,8 @@ class ReplicaSimulationTest {
         int reads = 0;
         int snapshots = 0;
         int survivals = 0;
+        int forgotten = 0;
+        int lowered = 0;
         for (long seed = first; seed < first + runs; seed++) {
             ReplicaSimulation simulation = new ReplicaSimulation(seed, PlantedFault.NONE, runs == 1);
             ReplicaWorld world = simulation.world;
@@ -42,10 +44,15 @@ class ReplicaSimulationTest {
             reads += world.reads;
             snapshots += world.snapshots;
             survivals += world.survivals;
+            forgotten += world.forgotten;
+            lowered += world.lowered;
         }
         System.out.printf(
-                "seeds from %d: %d histories, %d requests acknowledged, %d reads, %d snapshots, %d epochs without a majority%n",
-                first, runs, acknowledged, reads, snapshots, survivals);
+                "seeds from %d: %d histories, %d requests acknowledged, %d reads, %d snapshots, %d epochs without a majority, %d disks that forgot, %d falls of the rules%n",
+                first, runs, acknowledged, reads, snapshots, survivals, forgotten, lowered);
+        assertThat(runs == 1 || Math.min(forgotten, lowered) > runs / 200)
+                .as("disks forget, and rules fall")
+                .isTrue();
         assertThat(runs == 1 || Math.min(Math.min(acknowledged, reads), Math.min(snapshots, survivals)) > runs / 20)
                 .as("everything happens")
                 .isTrue();

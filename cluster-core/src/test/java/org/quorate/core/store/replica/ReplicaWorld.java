@@ -79,6 +79,10 @@ final class ReplicaWorld {
     int acknowledged;
     int reads;
     int snapshots;
+    /** How often a disk has forgotten entries that it had written. */
+    int forgotten;
+    /** How often the rules have fallen for a replica of the former release. */
+    int lowered;
     /** How often half of the voters has continued. */
     int survivals;
     /** What happened; null if nobody wants to know. */
@@ -121,6 +125,11 @@ final class ReplicaWorld {
 
     GroupMember newMember(NodeId node) {
         return new GroupMember(node, ++lastMember);
+    }
+
+    /** Ends the checks, because something happens that no algorithm survives. */
+    void forgetTruth() {
+        truths.replaceAll((store, truth) -> Truth.unchecked());
     }
 
     Truth truth(UUID store) {

@@ -55,6 +55,10 @@ final class SimulatedReplica implements TestMachine.Observer {
     private final Deque<Writing> writings = new ArrayDeque<>();
 
     boolean isDiskStuck;
+    /** Whether the disk has lost entries, and has not received the log of a later epoch. */
+    boolean hasForgotten;
+    /** The newest rules that the node's release knows. */
+    int rules = Rules.NEWEST;
 
     // the ring
     long ringSequence;
@@ -126,7 +130,10 @@ final class SimulatedReplica implements TestMachine.Observer {
     /** Opens the store; the replica joins the group. */
     void open() {
         data = durableData.copy();
-        engine = new ReplicaEngine(id, disk, data, world.limits) {
+        ReplicaLimits all = world.limits;
+        ReplicaLimits own =
+                new ReplicaLimits(all.keptEntries(), all.keptBytes(), all.pieceBytes(), all.waitingBytes(), rules);
+        engine = new ReplicaEngine(id, disk, data, own) {
             @Override
             Agreement newAgreement(ViewId view, List<GroupMember> members) {
                 agreement = world.fault.agreement(SimulatedReplica.this, view, members);
@@ -172,6 +179,62 @@ final class SimulatedReplica implements TestMachine.Observer {
         world.note(id, "gets an empty disk");
         disk = DurableState.empty(world.fault == PlantedFault.OLD_REPLICA_ID ? disk.replica() : world.newReplica());
         durableData = new TestMachine(this);
+        hasForgotten = false;
+    }
+
+    /** The disk is damaged beyond use while the node is down, and the replica is given up. */
+    void ruinDisk() {
+        boolean hadStore =
+                !disk.store().equals(DurableState.NO_STORE) || !disk.doubt().isEmpty();
+        loseDisk();
+        if (hadStore) disk = disk.withDoubt("given up");
+    }
+
+    /**
+     * The end of the journal is damaged while the node is down. Up to {@code count} entries get lost, unless another disk
+     * has lost some, too, or no other voter can have them. Epochs and checkpoints are not in the journal.
+     */
+    void damageDisk(int count) {
+        if (disk.store().equals(DurableState.NO_STORE)) return;
+        boolean isAlone = world.nodes.stream().noneMatch(other -> other != this && other.hasForgotten);
+        for (int i = 0;
+                isAlone && i < count && disk.length() > disk.checkpoint().position();
+                i++) {
+            DurableState shorter = disk.after(new LogChange(
+                    disk.store(), disk.epoch(), disk.checkpoint(), disk.first(), disk.length(), List.of()));
+            if (disk.log().get(disk.log().size() - 1) instanceof LogEntry.Epoch
+                    || Math.min(
+                                    electorate(disk).voters().size(),
+                                    electorate(shorter).voters().size())
+                            < 2) break;
+            disk = shorter;
+            if (!hasForgotten) world.forgotten++;
+            hasForgotten = true;
+        }
+        world.note(id, "has a damaged disk that ends at " + disk.length());
+        if (world.fault != PlantedFault.DAMAGED_VOTES) disk = disk.withDoubt("damaged");
+    }
+
+    static Electorate electorate(DurableState disk) {
+        Electorate electorate = Electorate.of(disk.checkpoint().voters());
+        for (long position = disk.checkpoint().position() + 1; position <= disk.length(); position++)
+            electorate = electorate.after(position, disk.log().get((int) (position - disk.first())));
+        return electorate;
+    }
+
+    /** Copies the disk. Returns what sets it back to this copy while the node is down; nothing on it shows that. */
+    Runnable copyDisk() {
+        DurableState state = disk;
+        TestMachine copy = durableData.copy();
+        return () -> {
+            disk = state;
+            durableData = copy;
+        };
+    }
+
+    @Override
+    public void useRules(int version) {
+        if (version > rules) throw new AssertionError("node " + id + " does not know the rules " + version);
     }
 
     private void joinGroup() {
@@ -257,6 +320,7 @@ final class SimulatedReplica implements TestMachine.Observer {
             disk = new DurableState(
                     disk.store(), disk.replica(), ViewId.NONE, disk.checkpoint(), disk.first(), disk.log());
         durableData = writing.data();
+        hasForgotten &= disk.epoch().equals(before.epoch());
         if (disk.epoch().compareTo(before.epoch()) < 0
                 || disk.checkpoint().position() < before.checkpoint().position())
             throw new AssertionError("the disk of node " + id + " goes back");
@@ -321,8 +385,12 @@ final class SimulatedReplica implements TestMachine.Observer {
 
     private void multicast(byte[] payload) {
         ReplicaMessage message = ReplicaMessageCodec.decode(payload).orElseThrow();
-        ReplicaMessage sent =
-                new ReplicaMessage(message.store(), message.view(), world.fault.sent(this, message.body()));
+        ReplicaMessage sent = new ReplicaMessage(
+                message.store(), message.view(), world.fault.sent(this, message.body()), message.rules());
+        if (message.body() instanceof ReplicaMessage.Append append
+                && append.entry() instanceof LogEntry.Request request
+                && Rules.isChange(request)
+                && Rules.of(request.number()) == Rules.FIRST) world.lowered++;
         outbox.add(new Sent(this, member, sent, false, null));
     }
 

@@ -13,6 +13,9 @@ final class TestMachine implements StateMachine {
         void applied(long position, LogEntry entry, long ticket, long digest);
 
         void restored(long position, long digest);
+
+        /** The following entries are applied by these rules. */
+        default void useRules(int rules) {}
     }
 
     private final Observer observer;
@@ -20,6 +23,7 @@ final class TestMachine implements StateMachine {
     private long[] values;
     private int size;
     private long digest;
+    private int rules;
 
     TestMachine(Observer observer) {
         this(observer, 0, new long[8], 0, 0);
@@ -45,8 +49,14 @@ final class TestMachine implements StateMachine {
     @Override
     public void apply(long at, LogEntry entry, long ticket) {
         position = at;
-        if (entry instanceof LogEntry.Request request) add(value(request));
+        if (entry instanceof LogEntry.Request request) add(value(request) * rules);
         observer.applied(at, entry, ticket, digest);
+    }
+
+    @Override
+    public void useRules(int version) {
+        rules = version;
+        observer.useRules(version);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** What really happened to one store, and what must never happen. */
-final class Truth {
+class Truth {
     /** What a caller was told about a value. */
     enum Answer {
         NONE,
@@ -39,6 +39,32 @@ final class Truth {
     Truth(History first) {
         epochs.put(ViewId.NONE, first);
         committed = History.EMPTY;
+    }
+
+    /** Returns a truth that accepts everything. */
+    static Truth unchecked() {
+        return new Truth(History.EMPTY) {
+            @Override
+            void started(ViewId epoch, ReplicaMessage.Report source) {}
+
+            @Override
+            void appended(ViewId epoch, long position, LogEntry entry) {}
+
+            @Override
+            void committed(ViewId epoch, long position) {}
+
+            @Override
+            void applied(long position, LogEntry entry, long digest) {}
+
+            @Override
+            void data(long position, long digest) {}
+
+            @Override
+            void written(DurableState disk, LogChange change, boolean isNewEpoch) {}
+
+            @Override
+            void answered(long value, long position, Answer answer) {}
+        };
     }
 
     /** Returns what is true for a store that a replica founds with its present log. */
@@ -106,7 +132,7 @@ final class Truth {
     private void commit(ViewId epoch, History log, long position) {
         committed = log.prefix(position);
         committedIn.put(position, epoch);
-        if (log.get(position) instanceof LogEntry.Request request) takesEffect(request);
+        if (log.get(position) instanceof LogEntry.Request request && !Rules.isChange(request)) takesEffect(request);
     }
 
     private void takesEffect(LogEntry.Request request) {

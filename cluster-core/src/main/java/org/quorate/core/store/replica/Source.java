@@ -1,0 +1,120 @@
+package org.quorate.core.store.replica;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.quorate.core.store.replica.LogEntry.Request;
+import org.quorate.core.store.replica.ReplicaMessage.Report;
+import org.quorate.core.store.replica.ReplicaMessage.Transfer;
+
+/**
+ * The duties of the replica with whose log the epoch has started. It sends the others what they lack, and proposes the
+ * {@link Rules} that all of them know. No replica receives an entry that it would have to apply by unknown rules.
+ */
+final class Source {
+    private final Replica replica;
+    private final Agreement agreement;
+    private final Transfers transfers;
+    /** The newest rules that each replica of the view knows. */
+    private final Map<UUID, Integer> known = new HashMap<>();
+    /** Replicas that receive nothing until the rules have fallen. */
+    private final List<Report> held = new ArrayList<>();
+    /** The number of the last change of the rules that was proposed in this view. */
+    private long proposed;
+
+    Source(Replica replica, Agreement agreement) {
+        this.replica = replica;
+        this.agreement = agreement;
+        transfers = new Transfers(replica.limits.pieceBytes());
+    }
+
+    /** A replica has reported, and knows the rules up to this version. */
+    void knows(UUID other, int rules) {
+        known.put(other, rules);
+    }
+
+    /** Begins to send what the replica with this report lacks. */
+    void bringIntoStep(Report report) {
+        if (!transfer(report)) held.add(report);
+    }
+
+    private boolean transfer(Report report) {
+        ReplicaLog log = replica.log;
+        long length = agreement.source().length();
+        Checkpoint checkpoint = replica.applied.checkpoint();
+        int rules = known.getOrDefault(report.replica(), Rules.FIRST);
+        if (hasDiverged(report)) {
+            transfers.add(report.replica(), List.of());
+        } else if (report.applied() + 1 >= log.first() && canApply(rules, report.applied())) {
+            transfers.add(report.replica(), log.range(report.applied(), length));
+        } else if (canApply(rules, checkpoint.position())) {
+            List<LogEntry> behind =
+                    checkpoint.position() < length ? log.range(checkpoint.position(), length) : List.of();
+            transfers.add(report.replica(), replica.machine.snapshot(), checkpoint, behind);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /** Whether an epoch that the replica has never been in begins at a position that it has applied. */
+    private boolean hasDiverged(Report report) {
+        for (long position = report.applied(); position >= replica.log.first(); position--)
+            if (replica.log.get(position) instanceof LogEntry.Epoch first)
+                return first.epoch().compareTo(report.epoch()) > 0;
+        return false;
+    }
+
+    /** Whether a replica that knows these rules can apply the log after a position. */
+    private boolean canApply(int rules, long position) {
+        if (rules >= replica.limits.rules()) return true;
+        for (long next = position + 1; next <= replica.log.length(); next++)
+            if (Rules.isChange(replica.log.get(next))) return false;
+        return Rules.of(lastChange()) <= rules;
+    }
+
+    /** Returns the number of the last change of the rules in the log. */
+    private long lastChange() {
+        long last = replica.applied.lastNumber(Rules.REPLICA);
+        for (long next = replica.applied.position() + 1; next <= replica.log.length(); next++)
+            if (replica.log.get(next) instanceof Request request && Rules.isChange(request))
+                last = Math.max(last, request.number());
+        return last;
+    }
+
+    /** Returns the next piece of a transfer, unless one is on its way. */
+    Optional<Transfer> nextPiece() {
+        if (!held.isEmpty()) held.removeIf(this::transfer);
+        return transfers.next();
+    }
+
+    /** The piece was delivered. */
+    void delivered() {
+        transfers.delivered();
+    }
+
+    /**
+     * Returns the change of the rules to propose now, if any. They fall as soon as a member does not know them, and rise
+     * only if all members and all voters have reported. Call it while the store serves.
+     */
+    Optional<Request> nextRules() {
+        long last = replica.applied.lastNumber(Rules.REPLICA);
+        if (proposed > last) return Optional.empty();
+        int common = replica.limits.rules();
+        for (int each : known.values()) common = Math.min(common, each);
+        if (common == Rules.of(last) || (common > Rules.of(last) && !hasEverybodyReported())) return Optional.empty();
+        Request change = Rules.entry(last, common, replica.node);
+        proposed = change.number();
+        return Optional.of(change);
+    }
+
+    private boolean hasEverybodyReported() {
+        Electorate electorate = agreement.electorate();
+        return known.size() >= agreement.members().size()
+                && known.keySet().containsAll(electorate.voters().keySet())
+                && known.keySet().containsAll(electorate.former().keySet());
+    }
+}
