@@ -8,8 +8,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +22,11 @@ public final class BlockFile implements AutoCloseable {
     /** The size of a block. Offsets are multiples of it. */
     public static final int BLOCK_BYTES = 4096;
 
-    /** Bytes per system call. The file also grows in such steps, because a sync takes longer if the size has changed. */
-    private static final int STEP_BYTES = 64 << 10;
+    /** The permissions of a file. */
+    public static final Set<PosixFilePermission> MODE = Set.copyOf(PosixFilePermissions.fromString("rw-------"));
 
-    private static final byte[] ZEROS = new byte[STEP_BYTES];
+    /** Bytes per system call. */
+    private static final int STEP_BYTES = 64 << 10;
 
     private final Path path;
     private final @Nullable Object identity;
@@ -46,7 +49,7 @@ public final class BlockFile implements AutoCloseable {
     /** Opens a file, or creates it. What a killed process has written to it is durable afterwards. */
     public static BlockFile open(Path path) throws IOException {
         HostDisk disk = HostDisk.of(path);
-        if (!Files.exists(path)) disk.write(path, new byte[0], PosixFilePermissions.fromString("rw-------"));
+        if (!Files.exists(path)) disk.write(path, new byte[0], MODE);
         disk.force(DurableFiles.parentOf(path));
         BlockFile file = new BlockFile(path);
         try {
@@ -96,15 +99,14 @@ public final class BlockFile implements AutoCloseable {
         return bytes;
     }
 
-    /** Writes {@code bytes} and fills their last block with zeros. They are on disk when this method returns. */
+    /** Writes whole blocks. They are on disk when this method returns. */
     public void write(long offset, byte[] bytes) throws IOException {
         for (int done = 0; done < bytes.length; done += STEP_BYTES) {
             int count = Math.min(STEP_BYTES, bytes.length - done);
             long at = offset + done;
-            int padded = at + roundUp(count) > size ? STEP_BYTES : roundUp(count);
-            buffer.clear().put(bytes, done, count).put(ZEROS, 0, padded - count).flip();
+            buffer.clear().put(bytes, done, count).flip();
             while (buffer.hasRemaining()) channel.write(buffer, at + buffer.position());
-            size = Math.max(size, at + padded);
+            size = Math.max(size, at + count);
         }
         channel.force(false);
     }

@@ -88,6 +88,7 @@ public final class NodeFiles {
         if (name.startsWith("ringid_")
                 || name.startsWith("quorum/")
                 || name.startsWith(DEVICE + "/")
+                || name.equals("store.mark")
                 || name.startsWith("store.db")) return Fate.BACKED_UP;
         return switch (name) {
             case CONF, KEY, CA_CERTIFICATE, CA_KEY, NODE_CERTIFICATE, NODE_KEY, ROSTER, JOIN_MEMBERS -> Fate.BACKED_UP;

@@ -162,6 +162,11 @@ final class LocalReplica {
         return 2 * others <= voters.size();
     }
 
+    /** Returns how many messages of other replicas were dropped because they were invalid. */
+    long malformedMessages() {
+        return running == null ? 0 : running.engine.malformedMessages();
+    }
+
     boolean hasStore() {
         return running != null && !running.engine.store().equals(DurableState.NO_STORE);
     }
@@ -183,8 +188,14 @@ final class LocalReplica {
         public void write(LogChange change, Runnable written) {
             Tree tree = data.tree();
             disk.run(storage -> {
-                storage.write(change, tree);
-                group.loop().execute(written);
+                try {
+                    storage.write(change, tree);
+                    group.loop().execute(written);
+                } catch (RuntimeException broken) { // not the disk's fault, so repeating it would not help
+                    group.loop().execute(() -> {
+                        throw broken;
+                    });
+                }
             });
         }
 

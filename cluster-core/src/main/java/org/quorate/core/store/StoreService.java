@@ -150,6 +150,7 @@ public final class StoreService implements NodeStore {
         counters.put("store.entries", (long) newest.entries());
         counters.put("store.bytes", newest.bytes());
         counters.put("store.merged-changes", watches.merged());
+        counters.put("store.malformed-messages", replica.malformedMessages());
         requests.count(counters);
         disk.count(counters);
         return counters;

@@ -1,32 +1,37 @@
 package org.quorate.core.store.db;
 
+import static org.quorate.core.files.BlockFile.BLOCK_BYTES;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.quorate.core.files.BlockFile;
 import org.quorate.core.store.replica.LogEntry;
-import org.quorate.core.store.replica.LogEntryCodec;
 
 /**
  * The log entries that are durable, but not in the database yet. Each {@link #append} is one record and one {@code
- * fdatasync}. A record begins a new block, so a crash in the middle of a write cannot harm an earlier one.
+ * fdatasync}. A record has blocks of its own, so a crash in the middle of a write cannot harm an earlier one.
  *
  * <p>Two files take turns: while the database takes over the records of one <i>generation</i>, those of the next go to
  * the other file. The database names the first generation that it lacks. Records of other ones are ignored, so the
- * files are overwritten without being emptied. Generations begin at a random number, so no value can pose as a record.
+ * files are overwritten without being emptied.
+ *
+ * <p>A file grows by empty blocks before records go there, and the {@link Mark} has its size. Up to that size every
+ * block has a checksum, so a record cannot disappear without a trace.
  *
  * <table>
- * <caption>A record, little-endian</caption>
+ * <caption>A {@linkplain Blocks block}, little-endian</caption>
  * <tr><th>offset</th><th>size</th><th>field</th></tr>
- * <tr><td>0</td><td>4</td><td>CRC-32C of the rest</td></tr>
- * <tr><td>4</td><td>4</td><td>length of the record</td></tr>
+ * <tr><td>0</td><td>4</td><td>CRC-32C of the rest of the block</td></tr>
+ * <tr><td>4</td><td>4</td><td>number of the block in its file</td></tr>
  * <tr><td>8</td><td>8</td><td>generation; its lowest bit is the number of the file</td></tr>
- * <tr><td>16</td><td>8</td><td>position of the first entry</td></tr>
- * <tr><td>24</td><td></td><td>each entry: length 4, then as in {@link LogEntryCodec}</td></tr>
+ * <tr><td>16</td><td>8</td><td>position of the record's first entry</td></tr>
+ * <tr><td>24</td><td>4</td><td>length of the record; 0 in an empty block</td></tr>
+ * <tr><td>28</td><td>4</td><td>offset of this part in the record</td></tr>
+ * <tr><td>32</td><td></td><td>a part of the {@link JournalRecord}</td></tr>
  * </table>
  *
  * <p>Not thread-safe. After an exception, close the journal.
@@ -35,15 +40,29 @@ final class Journal implements AutoCloseable {
     /** A generation of this size is full. The replica asks for a checkpoint after 8 MiB of entries. */
     static final int FULL_BYTES = 16 << 20;
 
-    /** Maximum size of a record. */
-    static final int MAX_RECORD_BYTES = 4 << 20;
+    private static final int PART_BYTES = BLOCK_BYTES - 32;
 
-    private static final int LENGTH_AT = 4;
-    private static final int GENERATION_AT = 8;
-    private static final int POSITION_AT = 16;
-    private static final int HEADER_BYTES = 24;
+    /** A file doubles within these steps. Each one costs two syncs. */
+    private static final int MIN_GROWTH_BYTES = 64 << 10;
+
+    private static final int MAX_GROWTH_BYTES = 1 << 20;
+
+    /** Is notified of the sizes of the files, before records go to a part that is new. */
+    interface Sizes {
+        void grown(List<Long> bytes) throws IOException;
+    }
+
+    /**
+     * What the files contain.
+     *
+     * @param isSound false if a block is torn or damaged. It may have been the end of the log
+     */
+    record Content(List<LogEntry> entries, boolean isSound) {}
 
     private final List<BlockFile> files = new ArrayList<>();
+    /** The part of each file that this process has filled with blocks. */
+    private final long[] sizes = new long[2];
+
     private long generation;
     private long offset;
 
@@ -72,63 +91,62 @@ final class Journal implements AutoCloseable {
      * ignored.
      *
      * @param from the position at which they have to begin
+     * @param marked the sizes up to which the files must have sound blocks
      * @throws DamagedFileException if a record is missing before another one, and so had been confirmed
      */
-    List<LogEntry> read(long first, long from) throws IOException, DamagedFileException {
+    Content read(long first, long from, List<Long> marked) throws IOException, DamagedFileException {
         List<LogEntry> entries = new ArrayList<>();
-        read(first, from, entries);
-        read(first + 1, from, entries);
-        return entries;
+        boolean isSound = read(first, marked.get(index(first)), from, entries);
+        isSound &= read(first + 1, marked.get(index(first + 1)), from, entries);
+        return new Content(entries, isSound);
     }
 
-    private void read(long wanted, long from, List<LogEntry> entries) throws IOException, DamagedFileException {
+    /** Like {@link #read(long, long, List)}, for the journal of a database in format 2. */
+    Content readFormer(long first, long from) throws IOException, DamagedFileException {
+        List<LogEntry> entries = new ArrayList<>();
+        boolean isSound = FormerJournal.read(file(first), first, from, entries);
+        isSound &= FormerJournal.read(file(first + 1), first + 1, from, entries);
+        return new Content(entries, isSound);
+    }
+
+    private boolean read(long wanted, long marked, long from, List<LogEntry> entries)
+            throws IOException, DamagedFileException {
         BlockFile file = file(wanted);
-        for (long at = 0; at < Math.min(file.size(), FULL_BYTES); ) {
-            ByteBuffer record = record(file, at, wanted);
-            at += BlockFile.roundUp(Math.max(1, record.limit()));
-            if (!record.hasRemaining()) continue;
-            if (record.getLong(POSITION_AT) != from + entries.size())
-                throw new DamagedFileException("log entry " + (from + entries.size()) + " is missing in its journal");
-            decode(record.position(HEADER_BYTES), entries);
+        long end = Math.min(file.size(), FULL_BYTES + 2L * JournalRecord.MAX_BYTES);
+        boolean isSound = true;
+        byte[] blocks = {};
+        ByteBuffer record = ByteBuffer.allocate(0);
+        long recordPosition = 0;
+        for (long start = 0; start < end; start += BLOCK_BYTES) {
+            int at = (int) (start % MIN_GROWTH_BYTES);
+            if (at == 0) blocks = file.read(start, MIN_GROWTH_BYTES);
+            ByteBuffer block = Blocks.content(blocks, at);
+            if (!Blocks.isSound(blocks, at) || block.getInt() != start / BLOCK_BYTES) {
+                isSound &= start >= marked;
+                continue;
+            }
+            if (block.getLong() != wanted) continue;
+            long position = block.getLong();
+            int length = block.getInt();
+            int part = block.getInt();
+            if (length <= 0 || length > JournalRecord.MAX_BYTES) continue;
+            if (part == 0) {
+                record = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+                recordPosition = position;
+            }
+            if (position != recordPosition || part != record.position() || !record.hasRemaining()) continue;
+            record.put(blocks, block.position(), Math.min(PART_BYTES, record.remaining()));
+            if (!record.hasRemaining()) JournalRecord.decode(position, record.flip(), from, entries);
         }
+        return isSound;
     }
 
-    /** Returns the record at an offset; no bytes if there is no complete one of this generation. */
-    private static ByteBuffer record(BlockFile file, long at, long generation) throws IOException {
-        ByteBuffer header = wrap(file.read(at, HEADER_BYTES));
-        int length = header.getInt(LENGTH_AT);
-        if (header.getLong(GENERATION_AT) != generation || length < HEADER_BYTES || length > MAX_RECORD_BYTES)
-            return header.limit(0);
-        byte[] bytes = file.read(at, length);
-        return header.getInt(0) == checksum(bytes) ? wrap(bytes) : header.limit(0);
-    }
-
-    private static void decode(ByteBuffer record, List<LogEntry> entries) throws DamagedFileException {
-        while (record.hasRemaining()) {
-            int length = record.remaining() < Integer.BYTES ? -1 : record.getInt();
-            if (length < 0 || length > record.remaining()) throw invalidEntry();
-            byte[] entry = new byte[length];
-            record.get(entry);
-            entries.add(LogEntryCodec.decode(entry).orElseThrow(Journal::invalidEntry));
-        }
-    }
-
-    private static DamagedFileException invalidEntry() {
-        return new DamagedFileException("its journal has an invalid entry");
-    }
-
-    private static ByteBuffer wrap(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static int checksum(byte[] record) {
-        CRC32C crc = new CRC32C();
-        crc.update(record, LENGTH_AT, record.length - LENGTH_AT);
-        return (int) crc.getValue();
+    private static int index(long generation) {
+        return (int) (generation & 1);
     }
 
     private BlockFile file(long of) {
-        return files.get((int) (of & 1));
+        return files.get(index(of));
     }
 
     long generation() {
@@ -151,26 +169,53 @@ final class Journal implements AutoCloseable {
         return offset >= FULL_BYTES;
     }
 
+    /** Returns the sizes for the {@link Mark}. */
+    List<Long> sizes() {
+        return List.of(sizes[0], sizes[1]);
+    }
+
     /**
      * Appends entries, which begin at position {@code from}. They are on disk when this method returns.
      *
      * @return false if they are too large for a record
      */
-    boolean append(long from, List<LogEntry> entries) throws IOException {
+    boolean append(long from, List<LogEntry> entries, Sizes mark) throws IOException {
         if (entries.isEmpty()) return true;
-        int length = HEADER_BYTES;
-        for (LogEntry entry : entries) {
-            length += Integer.BYTES + LogEntryCodec.bytes(entry);
-            if (length > MAX_RECORD_BYTES) return false;
+        byte[] record = JournalRecord.encode(entries).orElse(null);
+        if (record == null) return false;
+        int length = record.length;
+        byte[] blocks = new byte[(length + PART_BYTES - 1) / PART_BYTES * BLOCK_BYTES];
+        for (int at = 0, part = 0; part < length; at += BLOCK_BYTES, part += PART_BYTES) {
+            numbered(blocks, at, offset)
+                    .putLong(generation)
+                    .putLong(from)
+                    .putInt(length)
+                    .putInt(part)
+                    .put(record, part, Math.min(PART_BYTES, length - part));
+            Blocks.seal(blocks, at);
         }
-        byte[] bytes = new byte[length];
-        ByteBuffer record = wrap(bytes).position(LENGTH_AT);
-        record.putInt(length).putLong(generation).putLong(from);
-        for (LogEntry entry : entries) LogEntryCodec.write(record.putInt(LogEntryCodec.bytes(entry)), entry);
-        record.putInt(0, checksum(bytes));
-        file(generation).write(offset, bytes);
-        offset += BlockFile.roundUp(length);
+        if (offset + blocks.length > sizes[index(generation)]) grow(offset + blocks.length, mark);
+        file(generation).write(offset, blocks);
+        offset += blocks.length;
         return true;
+    }
+
+    /** Begins the block at {@code at} of some that go to {@code start} in their file. */
+    private static ByteBuffer numbered(byte[] blocks, int at, long start) {
+        return Blocks.content(blocks, at).putInt((int) ((start + at) / BLOCK_BYTES));
+    }
+
+    private void grow(long needed, Sizes mark) throws IOException {
+        long size = sizes[index(generation)];
+        long step = Math.max(MIN_GROWTH_BYTES, Math.min(size, MAX_GROWTH_BYTES));
+        byte[] empty = new byte[(int) Math.max(step, needed - size)];
+        for (int at = 0; at < empty.length; at += BLOCK_BYTES) {
+            numbered(empty, at, size);
+            Blocks.seal(empty, at);
+        }
+        file(generation).write(size, empty);
+        sizes[index(generation)] = size + empty.length;
+        mark.grown(sizes());
     }
 
     /** Closes and deletes the files, because the database has everything. */

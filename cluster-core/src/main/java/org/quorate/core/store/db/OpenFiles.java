@@ -1,10 +1,13 @@
 package org.quorate.core.store.db;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.quorate.core.store.replica.DurableState;
@@ -13,11 +16,12 @@ import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.replica.LogEntryCodec;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.system.OwnThread;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * The database and its journal, and the rule for what goes where. A change that only appends to the log goes to the
  * journal; if it has a new checkpoint or fills the journal, another thread then brings the database up to date. All
- * other changes are transactions of the database. Not thread-safe. After an exception, call {@link #abandon}.
+ * other changes are transactions of the database. The {@link Mark} follows each transaction. Not thread-safe. After an exception, call {@link #abandon}.
  */
 final class OpenFiles {
     /**
@@ -26,14 +30,16 @@ final class OpenFiles {
      */
     static final int MAX_APPLIED_BYTES = 1 << 20;
 
+    private final Path file;
     private final Session session;
     private final Journal journal;
+    private final MarkFile mark;
     private final SecureRandom random = new SecureRandom();
 
     /** The log entries that only the journal has. */
     private final List<LogEntry> journaled;
 
-    /** The last change; {@link #journaled} ends where it ends. */
+    /** The last change; {@link #journaled} ends where it ends. Its checkpoint never falls. */
     private LogChange last;
 
     private Tree lastTree;
@@ -47,42 +53,96 @@ final class OpenFiles {
     /** The open files, and what they contain. */
     record Opened(OpenFiles files, DurableState state, Tree tree) {}
 
-    private OpenFiles(Session.Opened database, Journal journal) throws IOException, DamagedFileException {
+    private OpenFiles(Path file, Session.Opened database, Journal journal, MarkFile mark, List<LogEntry> journaled) {
         DurableState saved = database.state();
+        this.file = file;
         this.session = database.session();
         this.journal = journal;
-        long from = saved.length() + 1;
-        journaled = journal.read(database.journal(), from);
-        last = new LogChange(saved.store(), saved.epoch(), saved.checkpoint(), saved.first(), from, journaled);
+        this.mark = mark;
+        this.journaled = journaled;
+        last = saved.unchanged().with(saved.first(), saved.length() + 1, journaled);
         lastTree = database.tree();
         savedTree = database.tree();
     }
 
-    /** Opens a database and its journal; see {@link Session#open}. */
-    static Opened open(Path file) throws IOException, DamagedFileException {
-        Session.Opened database = Session.open(file); // first, because it locks the file
+    /** Decides on what the files contain, before anything is written to them. */
+    interface Verdict {
+        /** Returns the doubt that the mark has to keep. */
+        String doubt(DurableState found) throws DamagedFileException;
+    }
+
+    /** Opens a database and its journal, checks them, and upgrades an earlier format; see {@link Session#open}. */
+    static Opened open(Path file, Verdict verdict) throws IOException, DamagedFileException {
+        Inspection inspection = new Inspection(file);
+        Session.Opened database = Session.open(file); // before the others, because it locks the file
         Journal journal = null;
+        MarkFile mark = null;
         try {
+            inspection.compare(database);
             journal = Journal.open(file);
-            OpenFiles files = new OpenFiles(database, journal);
-            return new Opened(files, database.state().after(files.last), database.tree());
+            DurableState saved = database.state();
+            long from = saved.length() + 1;
+            boolean isFormer = database.format() < Session.FORMAT;
+            Journal.Content content = isFormer
+                    ? journal.readFormer(database.journal(), from)
+                    : journal.read(database.journal(), from, inspection.journalBytes());
+            if (!content.isSound()) inspection.suspect("a block of the journal is torn or damaged");
+            DurableState state = saved.after(saved.unchanged().with(saved.first(), from, content.entries()))
+                    .withDoubt(inspection.doubt());
+            mark = MarkFile.open(
+                    file,
+                    new Mark(
+                            state.replica(),
+                            hasStore(state.store()),
+                            database.transactions(),
+                            Mark.OPEN,
+                            inspection.journalBytes(),
+                            verdict.doubt(state)));
+            OpenFiles files = new OpenFiles(file, database, journal, mark, content.entries());
+            if (isFormer) files.saveJournal();
+            return new Opened(files, state, database.tree());
         } catch (Throwable failed) {
+            if (mark != null) mark.close();
             if (journal != null) journal.close();
             database.session().close();
             throw failed;
         }
     }
 
+    private static boolean hasStore(UUID store) {
+        return !store.equals(DurableState.NO_STORE);
+    }
+
     /** Makes a change durable; {@code tree} is the data at its checkpoint. */
     void write(LogChange change, Tree tree) throws IOException {
+        check(change);
         if (background.isDone()) awaitBackground(); // reports its failure
-        if (!onlyAppends(change) || !journal.append(change.from(), change.entries())) save(change, tree);
+        if (!onlyAppends(change) || !journal.append(change.from(), change.entries(), this::markJournal))
+            save(change, tree);
         else if (journal.isFull()
                 || change.first() != last.first()
                 || !change.checkpoint().equals(last.checkpoint())) saveInBackground(change, tree);
         else journaled.addAll(change.entries());
         last = change;
         lastTree = tree;
+    }
+
+    /** The log stays without gaps and contains its checkpoint. */
+    private void check(LogChange change) {
+        long position = change.checkpoint().position();
+        boolean continues = change.from() <= last.length() + 1 || change.from() == change.first();
+        if (!continues
+                || position < last.checkpoint().position()
+                || position > change.length()
+                || position + 1 < change.first())
+            throw new BrokenInvariantException(
+                    "entries " + change.from() + " to " + change.length() + " with checkpoint "
+                            + position + " do not continue a log of length " + last.length() + " with checkpoint "
+                            + last.checkpoint().position());
+    }
+
+    private void markJournal(List<Long> bytes) throws IOException {
+        mark.change(former -> former.withJournal(bytes));
     }
 
     private boolean onlyAppends(LogChange change) {
@@ -95,7 +155,12 @@ final class OpenFiles {
     private void save(LogChange change, Tree tree) throws IOException {
         awaitBackground();
         long generation = random.nextLong();
-        session.write(takeJournaled(change), savedTree, tree, generation);
+        long transactions = session.write(takeJournaled(change), savedTree, tree, generation);
+        boolean isSameEpoch =
+                change.epoch().equals(last.epoch()) && change.store().equals(last.store());
+        mark.change(former -> former.withTransactions(transactions, hasStore(change.store()))
+                .withJournal(journal.sizes())
+                .withDoubt(isSameEpoch ? former.doubt() : ""));
         savedTree = tree;
         journal.begin(generation);
         isJournalReady = true;
@@ -111,7 +176,8 @@ final class OpenFiles {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable transaction = () -> {
             try {
-                session.write(all, before, tree, generation);
+                long transactions = session.write(all, before, tree, generation);
+                mark.change(former -> former.withTransactions(transactions, former.hasStore()));
                 done.complete(null);
             } catch (Throwable failed) {
                 done.completeExceptionally(failed);
@@ -131,6 +197,7 @@ final class OpenFiles {
             background.join();
         } catch (CompletionException failed) {
             Throwable cause = failed.getCause();
+            if (cause instanceof RuntimeException broken) throw broken;
             throw new IOException(cause instanceof IOException ? cause.getMessage() : String.valueOf(cause), cause);
         }
     }
@@ -153,20 +220,26 @@ final class OpenFiles {
             first = from;
             applied.clear();
         }
-        return new LogChange(change.store(), change.epoch(), change.checkpoint(), first, from, entries);
+        return change.with(first, from, entries);
+    }
+
+    private void saveJournal() throws IOException {
+        save(last.with(last.first(), last.length() + 1, List.of()), lastTree);
     }
 
     /** Moves the journal into the database, deletes it, and closes the database. */
     void close() throws IOException {
         try {
             awaitBackground();
-            long end = last.length() + 1;
-            // a killed process may have left a transaction that is visible, but not synced
-            if (!journaled.isEmpty() || (!isJournalReady && !journal.isEmpty()))
-                save(
-                        new LogChange(last.store(), last.epoch(), last.checkpoint(), last.first(), end, List.of()),
-                        lastTree);
-            journal.delete();
+            // the generations of a killed process may have an incomplete end
+            if (!journaled.isEmpty() || (!isJournalReady && !journal.isEmpty())) saveJournal();
+            session.finish();
+            try (InputStream database = Files.newInputStream(file)) { // last: closing it releases SQLite's lock
+                long checksum = Inspection.checksum(database);
+                mark.change(former -> former.closed(checksum));
+                journal.delete();
+                session.close();
+            }
         } finally {
             abandon();
         }
@@ -175,6 +248,7 @@ final class OpenFiles {
     /** Closes the files as they are. */
     void abandon() {
         background.exceptionally(reportedOrRepeated -> null).join();
+        mark.close();
         journal.close();
         session.close();
     }

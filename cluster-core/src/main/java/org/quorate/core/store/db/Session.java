@@ -21,7 +21,8 @@ import org.sqlite.SQLiteConfig;
 
 /** A connection to the database of a replica. No other process can open the file meanwhile. */
 final class Session implements AutoCloseable {
-    private static final int FORMAT = 2;
+    /** The version of the database's format, and of its journal. */
+    static final int FORMAT = 3;
 
     /** Of new files. Each page of a transaction costs two system calls. */
     private static final int PAGE_BYTES = 8192;
@@ -40,20 +41,23 @@ final class Session implements AutoCloseable {
     private final TreeTable treeTable;
     private final ReplicaTables replicaTables;
 
-    private Session(Connection connection) throws SQLException {
+    /** How many transactions the database has. */
+    private long transactions;
+
+    private Session(Connection connection, ReplicaTables.Content content) throws SQLException {
         this.connection = connection;
-        // otherwise the driver tries to begin and end a transaction after each statement
-        connection.setAutoCommit(false);
+        transactions = content.transactions();
         treeTable = new TreeTable(connection);
-        replicaTables = new ReplicaTables(connection);
+        replicaTables = new ReplicaTables(connection, content.state().replica());
     }
 
     /**
      * A new session, and what the database contains.
      *
      * @param journal the generation of the {@link Journal} that continues the log
+     * @param format of the file. An earlier one than {@link #FORMAT} is upgraded with the next {@link #write}
      */
-    record Opened(Session session, DurableState state, Tree tree, long journal) {}
+    record Opened(Session session, DurableState state, Tree tree, long journal, long transactions, int format) {}
 
     /**
      * Opens a file, and reads and checks everything in it.
@@ -91,23 +95,28 @@ final class Session implements AutoCloseable {
             while (names.next()) tables.add(names.getString(1));
         }
         if (tables.equals(Set.of(TreeTable.NAME))) throw foreign(file);
-        if (format > FORMAT)
-            throw unusable("a newer release of Quorate has written " + file + "; start the node with that release");
-        if (format == 1) upgrade(connection);
+        if (format > FORMAT) throw newer(file, format, FORMAT);
+        if (format < 1) throw new DamagedFileException("it has no format");
+        // otherwise the driver tries to begin and end a transaction after each statement
+        connection.setAutoCommit(false);
+        if (format < FORMAT) upgrade(connection, format);
         ReplicaTables.Content replica = ReplicaTables.read(connection);
         Tree tree = TreeTable.read(connection, replica.limits());
-        if (tree.version() > replica.version()) throw foreign(file);
-        if (tree.version() < replica.version() || !Arrays.equals(tree.digest().bytes(), replica.digest()))
+        Session session = new Session(connection, replica);
+        boolean isAsWritten = format == FORMAT && session.replicaTables.matches(replica, tree);
+        if (tree.version() > replica.version() && !isAsWritten) throw foreign(file);
+        if (tree.version() != replica.version() || !Arrays.equals(tree.digest().bytes(), replica.digest()))
             throw new DamagedFileException("the entries do not match their digest");
-        return new Opened(new Session(connection), replica.state(), tree, replica.journal());
+        if (format == FORMAT && !isAsWritten)
+            throw new DamagedFileException("the state of the replica does not match its checksum");
+        return new Opened(session, replica.state(), tree, replica.journal(), replica.transactions(), format);
     }
 
-    private static void upgrade(Connection connection) throws SQLException {
+    /** Begins the transaction that also has to take over the journal, whose format changes, too. */
+    private static void upgrade(Connection connection, int format) throws SQLException {
+        ReplicaTables.upgrade(connection, format);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("BEGIN");
-            ReplicaTables.upgrade(statement);
             statement.execute("PRAGMA user_version = " + FORMAT);
-            statement.execute("COMMIT");
         }
     }
 
@@ -126,9 +135,17 @@ final class Session implements AutoCloseable {
     }
 
     private static ClusterException foreign(Path file) {
-        return unusable(
-                "pmxcfs has written " + file + "; move the file to another directory, start the node, and import"
-                        + " the file with 'quorate store import'");
+        return unusable("pmxcfs has written " + file
+                + ", or its version is damaged; move the file to another directory, start the node, and import"
+                + " the file with 'quorate store import'");
+    }
+
+    /** Returns the refusal of a file in a format that this release does not know. */
+    static ClusterException newer(Path file, int format, int known) {
+        return unusable("a newer release of Quorate has written " + file + " (format " + format
+                + "; this release reads up"
+                + " to " + known + "); start the node with that release, or move the files store.* to another directory"
+                + " to receive the store from the other nodes");
     }
 
     private static ClusterException unusable(String message) {
@@ -136,23 +153,39 @@ final class Session implements AutoCloseable {
     }
 
     /** Creates the file of a new replica. */
-    static void create(Path file) throws IOException {
+    static void create(Path file, UUID replica) throws IOException {
         Sqlite.create(file, connection -> {
             try (Statement statement = connection.createStatement()) {
                 statement.execute("PRAGMA page_size = " + PAGE_BYTES);
                 statement.execute("PRAGMA user_version = " + FORMAT);
             }
             TreeTable.create(connection, Tree.EMPTY);
-            ReplicaTables.create(connection, UUID.randomUUID());
+            ReplicaTables.create(connection, replica);
         });
     }
 
-    /** Writes one transaction, which is on disk when this method returns. After an exception, close the session. */
-    void write(LogChange change, Tree before, Tree after, long journal) throws IOException {
+    /**
+     * Writes one transaction, which is on disk when this method returns. After an exception, close the session.
+     *
+     * @return how many transactions the database has
+     */
+    long write(LogChange change, Tree before, Tree after, long journal) throws IOException {
         try {
             if (before != after) treeTable.write(before, after);
-            replicaTables.write(change, after, journal);
+            replicaTables.write(change, after, journal, ++transactions);
             connection.commit();
+            return transactions;
+        } catch (SQLException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        }
+    }
+
+    /** Moves SQLite's own log into the file, which then has the bytes that {@link #close} leaves. */
+    void finish() throws IOException {
+        try (Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(true);
+            if (statement.executeQuery("PRAGMA wal_checkpoint(TRUNCATE)").getInt(1) != 0)
+                throw new SQLException("the file is busy");
         } catch (SQLException failed) {
             throw new IOException(failed.getMessage(), failed);
         }

@@ -1,17 +1,17 @@
 package org.quorate.core.store.db;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.quorate.core.files.BlockFile;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
 import org.sqlite.SQLiteConfig;
@@ -22,7 +22,7 @@ import org.sqlite.jdbc4.JDBC4Connection;
 
 /** Creates and opens SQLite files. */
 final class Sqlite {
-    private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-------");
+    private static final int WRITE_VERSION_AT = 18;
     private static final Set<Integer> DAMAGE = Set.of(
             SQLiteErrorCode.SQLITE_ERROR.code, // "unsupported file format", or a table without its columns
             SQLiteErrorCode.SQLITE_CORRUPT.code,
@@ -100,7 +100,7 @@ final class Sqlite {
         Path parent = DurableFiles.parentOf(file);
         Path temporary = parent.resolve("." + file.getFileName() + ".new");
         disk.delete(temporary);
-        disk.write(temporary, new byte[0], FILE_MODE);
+        disk.write(temporary, new byte[0], BlockFile.MODE);
         SQLiteConfig config = new SQLiteConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.OFF); // the file is deleted if this fails
         try (Connection connection = open(temporary, config);
@@ -124,6 +124,18 @@ final class Sqlite {
         config.resetOpenMode(SQLiteOpenMode.CREATE);
         String uri = file.toUri().toString(); // options would follow a '?' in a plain path
         return new JDBC4Connection("jdbc:sqlite:" + uri, uri, config.toProperties());
+    }
+
+    /**
+     * Checks a file that is not open for the damage that SQLite would take for a lack of permission: an unknown version
+     * in its header.
+     */
+    static void checkHeader(Path file) throws IOException, DamagedFileException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] header = in.readNBytes(WRITE_VERSION_AT + 1);
+            if (header.length <= WRITE_VERSION_AT || (header[WRITE_VERSION_AT] != 1 && header[WRITE_VERSION_AT] != 2))
+                throw new DamagedFileException("its header is invalid");
+        }
     }
 
     /** Checks the structure of an open file. */

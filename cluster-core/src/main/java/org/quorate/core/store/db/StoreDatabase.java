@@ -2,6 +2,7 @@ package org.quorate.core.store.db;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,16 +16,19 @@ import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
+import org.quorate.core.store.replica.LogEnd;
 import org.quorate.core.store.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code store.db} in the directory of a node, with its journal: the data and the log of its replica. After a
+ * The file {@code store.db} in the directory of a node, with its journal and its mark: the data and the log of its replica. After a
  * crash they have the log before or after a transaction. Not thread-safe; every method blocks.
  */
 public final class StoreDatabase implements AutoCloseable {
     private static final String NAME = "store.db";
+    private static final String REPLACEMENT = "The node starts with an empty replica, and is read-only until it has"
+            + " received the store from another node; if none has it, run 'quorate store create'";
     private static final Logger LOG = LoggerFactory.getLogger(StoreDatabase.class);
 
     private final Path file;
@@ -33,6 +37,10 @@ public final class StoreDatabase implements AutoCloseable {
     private long checkpoint;
 
     private Tree checkpointTree;
+    /** How far the log on disk has come, and the doubt about it. */
+    private LogEnd written;
+
+    private String doubt;
     private @Nullable OpenFiles files; // null after a failed write
 
     /**
@@ -47,12 +55,15 @@ public final class StoreDatabase implements AutoCloseable {
         this.replica = opened.state().replica();
         this.checkpoint = opened.state().checkpoint().position();
         this.checkpointTree = opened.tree();
+        this.written = new LogEnd(opened.state().epoch(), opened.state().length());
+        this.doubt = opened.state().doubt();
         this.files = opened.files();
     }
 
     /**
      * Opens the database of a node, whose directory must be locked. Creates it, with a new replica id, if it is missing
-     * or damaged. A damaged file is kept under another name.
+     * or damaged. A damaged file is kept under another name. {@link DurableState#doubt} tells if a replica was lost, or
+     * may have forgotten something.
      *
      * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if the file cannot be used, or if pmxcfs or a newer
      *     release has written it; with {@link Code#PROVIDER_MISSING} if the Java runtime has no SQL
@@ -60,8 +71,9 @@ public final class StoreDatabase implements AutoCloseable {
     public static Opened open(Path directory) {
         Path file = directory.resolve(NAME);
         try {
+            if (!Files.isDirectory(directory)) throw new NotDirectoryException(directory.toString());
             Sqlite.load(directory);
-            OpenFiles.Opened opened = Files.exists(file) ? openExisting(file) : create(file);
+            OpenFiles.Opened opened = Files.exists(file) ? openExisting(file) : openMissing(file);
             return new Opened(new StoreDatabase(file, opened), opened.state(), opened.tree());
         } catch (IOException | DamagedFileException problem) {
             throw new ClusterException(
@@ -79,21 +91,53 @@ public final class StoreDatabase implements AutoCloseable {
 
     private static OpenFiles.Opened openExisting(Path file) throws IOException, DamagedFileException {
         try {
-            return OpenFiles.open(file);
+            OpenFiles.Opened opened = OpenFiles.open(file, DurableState::doubt);
+            DurableState state = opened.state();
+            if (!state.doubt().isEmpty() && !state.store().equals(DurableState.NO_STORE))
+                LOG.warn(
+                        "{} may be damaged: {}. Its last changes may be missing, so this replica counts again when it has"
+                                + " caught up with the others, or when all of them are connected",
+                        file,
+                        state.doubt());
+            return opened;
         } catch (DamagedFileException damaged) {
-            LOG.error(
-                    "{} is damaged ({}) and is now {}. The node starts with an empty replica, which receives the store from the other nodes",
-                    file,
-                    damaged.getMessage(),
-                    setAside(file));
-            return create(file);
+            String loss = loss(file, NAME + " was damaged");
+            if (MarkFile.read(file).isEmpty()) MarkFile.create(file, Mark.ofNew(UUID.randomUUID(), loss));
+            String kept = setAside(file);
+            LOG.error("{} is damaged ({}) and is now {}. {}", file, damaged.getMessage(), kept, REPLACEMENT);
+            return create(file, loss.isEmpty() ? "" : NAME + " was damaged and is now " + kept);
         }
     }
 
-    private static OpenFiles.Opened create(Path file) throws IOException, DamagedFileException {
+    private static OpenFiles.Opened openMissing(Path file) throws IOException, DamagedFileException {
+        boolean hasLived =
+                Files.exists(MarkFile.path(file)) || logs(file).stream().anyMatch(Files::exists);
+        String loss = hasLived ? loss(file, NAME + " was missing") : "";
+        if (!loss.isEmpty()) LOG.error("{} is missing, so the replica is damaged. {}", file, REPLACEMENT);
+        return create(file, loss);
+    }
+
+    /** Returns {@code why}, unless the mark proves that the node has never had a store. */
+    private static String loss(Path file, String why) throws IOException {
+        boolean isNew = MarkFile.read(file)
+                .filter(mark -> !mark.hasStore() && mark.doubt().isEmpty())
+                .isPresent();
+        return isNew ? "" : why;
+    }
+
+    /** The mark comes first, so a crash cannot leave a replica that looks like a first one but is not. */
+    private static OpenFiles.Opened create(Path file, String loss) throws IOException, DamagedFileException {
+        UUID replica = UUID.randomUUID();
+        MarkFile.create(file, Mark.ofNew(replica, loss));
         setAside(file); // the logs of a lost file
-        Session.create(file);
-        return OpenFiles.open(file);
+        Session.create(file, replica);
+        return OpenFiles.open(file, DurableState::doubt);
+    }
+
+    private static List<Path> logs(Path file) {
+        List<Path> logs = new ArrayList<>(Journal.paths(file));
+        logs.add(Sqlite.log(file));
+        return logs;
     }
 
     /** Renames the files and returns the new name. */
@@ -102,9 +146,7 @@ public final class StoreDatabase implements AutoCloseable {
         String name = file.getFileName() + ".damaged-" + time;
         DurableFiles files = new DurableFiles(HostDisk.of(file));
         if (Files.exists(file)) files.rename(file, name); // first: a crash must not leave the file without its log
-        List<Path> logs = new ArrayList<>(Journal.paths(file));
-        logs.add(Sqlite.log(file));
-        for (Path log : logs)
+        for (Path log : logs(file))
             if (Files.exists(log))
                 files.rename(log, name + log.getFileName().toString().substring(NAME.length()));
         return name;
@@ -126,6 +168,8 @@ public final class StoreDatabase implements AutoCloseable {
             if (open == null) open = reopen();
             open.write(change, checkpointTree);
             files = open;
+            if (!change.epoch().equals(written.epoch())) doubt = "";
+            written = new LogEnd(change.epoch(), change.length());
         } catch (IOException | DamagedFileException failed) {
             throw new IOException("cannot write to " + file + ": " + failed.getMessage(), failed);
         } finally {
@@ -135,10 +179,13 @@ public final class StoreDatabase implements AutoCloseable {
 
     /** Continues with what is on disk: the failed transaction or the one before. */
     private OpenFiles reopen() throws IOException, DamagedFileException {
-        OpenFiles.Opened opened = OpenFiles.open(file);
-        if (opened.state().replica().equals(replica)) return opened.files();
-        opened.files().abandon();
-        throw new DamagedFileException("the file was replaced");
+        OpenFiles.Verdict unharmed = found -> {
+            if (!found.replica().equals(replica)) throw new DamagedFileException("the file was replaced");
+            if (new LogEnd(found.epoch(), found.length()).compareTo(written) < 0)
+                throw new DamagedFileException("it has lost changes; restart the node");
+            return doubt; // only the failed write can be torn
+        };
+        return OpenFiles.open(file, unharmed).files();
     }
 
     /**
@@ -148,7 +195,9 @@ public final class StoreDatabase implements AutoCloseable {
      */
     public String setAside() throws IOException {
         close();
-        return setAside(file);
+        String kept = setAside(file);
+        new DurableFiles(HostDisk.of(file)).delete(MarkFile.path(file));
+        return kept;
     }
 
     /** Moves the journal into the database, if the disk allows it, and closes the files. Idempotent. */

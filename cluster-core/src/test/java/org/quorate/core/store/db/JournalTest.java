@@ -26,6 +26,7 @@ import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.replica.ViewId;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.engine.BrokenInvariantException;
 
 /** What a replica finds after a crash. The files of an open database are copied, as a crash could leave them. */
 class JournalTest {
@@ -79,6 +80,7 @@ class JournalTest {
     private void copyDatabase() throws IOException {
         copy(directory.resolve("store.db"));
         copy(directory.resolve("store.db-wal"));
+        copy(directory.resolve("store.mark"));
     }
 
     private void copyJournal() throws IOException {
@@ -118,24 +120,72 @@ class JournalTest {
         append(2, 200_000);
         append(1, BLOCK_BYTES);
         assertThat(directory.resolve("store.db-wal")).hasSameBinaryContentAs(crashed.resolve("store.db-wal"));
+        copyDatabase();
         for (Path each : Journal.paths(directory.resolve("store.db")))
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
                     .isEqualTo("rw-------");
         copyJournal();
         assertThat(restart(crashed)).isEqualTo(state);
-        assertThat(files(crashed)).containsExactly("store.db");
+        assertThat(files(crashed)).containsExactlyInAnyOrder("store.db", "store.mark");
         assertThat(restart(crashed)).isEqualTo(state);
     }
 
     @Test
-    void anIncompleteLastRecordIsIgnored() throws IOException {
+    void aRecordWhoseLastBlockWasNotWrittenWasNeverConfirmed() throws IOException {
+        append(1, 100);
+        DurableState before = state;
+        copyJournal();
+        append(2, BLOCK_BYTES);
+        copyDatabase();
+        for (Path each : Journal.paths(directory.resolve("store.db"))) {
+            Path copy = crashed.resolve(each.getFileName());
+            byte[] bytes = Files.readAllBytes(copy);
+            if (bytes.length > 0) System.arraycopy(Files.readAllBytes(each), 0, bytes, 0, 3 * BLOCK_BYTES);
+            Files.write(copy, bytes);
+        }
+
+        assertThat(restart(crashed)).isEqualTo(before);
+    }
+
+    @Test
+    void aDoubtLastsUntilAnotherEpochIsWritten() throws IOException {
+        append(1, 100);
+        copyDatabase();
+        copyJournal();
+        damage(50);
+        assertThat(restart(crashed).doubt()).isNotEmpty();
+        database.close();
+
+        Opened opened = StoreDatabase.open(crashed);
+        assertThat(opened.state().doubt()).isNotEmpty();
+        database = opened.database();
+        state = opened.state();
+        write(new ViewId(8, 0), 0, 2, entries(1, 100));
+        database.close();
+
+        assertThat(restart(crashed))
+                .isEqualTo(state)
+                .extracting(DurableState::doubt)
+                .isEqualTo("");
+    }
+
+    @Test
+    void aWriteThatLeavesAGapIsNoFaultOfTheDisk() {
+        assertThatThrownBy(() -> write(state.epoch(), 0, 3, entries(1, 10)))
+                .isInstanceOf(BrokenInvariantException.class);
+        assertThat(restart(directory)).isEqualTo(state);
+    }
+
+    @Test
+    void aTornOrDamagedLastRecordLeavesADoubt() throws IOException {
         append(1, 100);
         DurableState before = state;
         append(2, BLOCK_BYTES);
         copyDatabase();
         copyJournal();
         damage(2 * BLOCK_BYTES + 50);
-        assertThat(restart(crashed)).isEqualTo(before);
+
+        assertThat(restart(crashed)).isEqualTo(before.withDoubt("a block of the journal is torn or damaged"));
     }
 
     @Test
@@ -199,7 +249,8 @@ class JournalTest {
     @Test
     void aTransactionThatIsTooLargeForARecordGoesToTheDatabase() throws IOException {
         append(1, 100);
-        append(5, Journal.MAX_RECORD_BYTES / 4);
+        copyJournal();
+        append(5, JournalRecord.MAX_BYTES / 4);
         copyDatabase();
         assertThat(restart(crashed)).isEqualTo(state);
     }
@@ -208,7 +259,7 @@ class JournalTest {
     void theJournalDoesNotGrowWithoutCheckpoints() throws IOException {
         for (int i = 0; i < 2 * Journal.FULL_BYTES / 1_000_000 + 3; i++) append(1, 1_000_000);
         for (Path each : Journal.paths(directory.resolve("store.db")))
-            assertThat(Files.size(each)).isLessThan(Journal.FULL_BYTES + Journal.MAX_RECORD_BYTES);
+            assertThat(Files.size(each)).isLessThan(Journal.FULL_BYTES + JournalRecord.MAX_BYTES);
         database.close();
         assertThat(restart(directory)).isEqualTo(state);
     }

@@ -16,6 +16,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.store.db.StoreDatabase.Opened;
@@ -37,9 +39,13 @@ class StoreDatabaseTest {
         return directory.resolve("store.db");
     }
 
+    /** Returns the names of all files but the mark. */
     private List<String> files() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> !name.equals("store.mark"))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -125,12 +131,14 @@ class StoreDatabaseTest {
         Random random = new Random(SEED);
         RandomWrites writes = fill(50);
         byte[] whole = Files.readAllBytes(file());
+        byte[] mark = Files.readAllBytes(MarkFile.path(file()));
         int replaced = 0;
         for (int i = 0; i < 20; i++) {
             byte[] damaged = whole.clone();
             int from = i == 0 ? 0 : random.nextInt(damaged.length); // most bytes are unused, but the header is not
             for (int at = from; at < Math.min(from + 100, damaged.length); at++) damaged[at] = (byte) random.nextInt();
             Files.write(file(), damaged);
+            Files.write(MarkFile.path(file()), mark);
             Opened opened;
             try {
                 opened = StoreDatabase.open(directory);
@@ -138,8 +146,16 @@ class StoreDatabaseTest {
                 continue; // the version was damaged, as if pmxcfs had written the file
             }
             opened.database().close();
-            if (opened.state().replica().equals(writes.state.replica())) continue; // the bytes were not in use
-            assertSame(opened, DurableState.empty(opened.state().replica()), Tree.EMPTY);
+            assertThat(opened.state().doubt()).isNotEmpty();
+            if (opened.state().replica().equals(writes.state.replica())) { // the bytes were not in use
+                assertSame(opened, writes.state.withDoubt("store.db has changed since it was closed"), writes.tree);
+                continue;
+            }
+            assertSame(
+                    opened,
+                    DurableState.empty(opened.state().replica())
+                            .withDoubt(opened.state().doubt()),
+                    Tree.EMPTY);
             replaced++;
             assertThat(files()).hasSize(1 + replaced).last().asString().startsWith("store.db.damaged-");
             assertThat(Files.readAllBytes(directory.resolve(files().get(replaced))))
@@ -161,7 +177,7 @@ class StoreDatabaseTest {
         Files.write(log, left);
         Opened next = StoreDatabase.open(directory);
         next.database().close();
-        assertSame(next, DurableState.empty(next.state().replica()), Tree.EMPTY);
+        assertSame(next, DurableState.empty(next.state().replica()).withDoubt("store.db was missing"), Tree.EMPTY);
         assertThat(files())
                 .hasSize(2)
                 .last()
@@ -194,14 +210,78 @@ class StoreDatabaseTest {
     @Test
     void aFileOfANewerReleaseIsRefused() throws Exception {
         fill(1);
-        execute("PRAGMA user_version = 3");
-        assertRefused("newer release");
+        execute("PRAGMA user_version = 4");
+        assertRefused("newer release", "format 4");
+    }
+
+    @Test
+    void aMarkOfANewerReleaseIsRefusedAndKept() throws Exception {
+        fill(1);
+        byte[] mark = Files.readAllBytes(MarkFile.path(file()));
+        Blocks.content(mark, 0).putInt(2);
+        Blocks.seal(mark, 0);
+        Files.write(MarkFile.path(file()), mark);
+
+        assertRefused("newer release", "store.mark");
+        assertThat(MarkFile.path(file())).hasBinaryContent(mark);
+        assertThat(files()).containsExactly("store.db");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE quorate_log SET entry = CAST(entry || x'00' AS BLOB)",
+                "DELETE FROM quorate_log WHERE position = (SELECT max(position) FROM quorate_log)",
+                "UPDATE quorate_state SET ring = ring + 1",
+                "UPDATE quorate_state SET voters = '00000000-0000-0009-0000-000000000000=1'",
+                "UPDATE quorate_state SET journal = journal + 1",
+                "UPDATE quorate_state SET max_entries = 7",
+                "UPDATE tree SET mtime = mtime + 1 WHERE inode = 0",
+                "ALTER TABLE tree ADD COLUMN other"
+            })
+    void everyPartOfTheFileHasAChecksum(String change) throws Exception {
+        RandomWrites writes = fill(50);
+        while (writes.state.log().isEmpty()) writes = fill(5);
+        execute(change);
+
+        Opened opened = StoreDatabase.open(directory);
+        opened.database().close();
+
+        assertThat(opened.state().replica()).isNotEqualTo(writes.state.replica());
+    }
+
+    @Test
+    void anOlderCopyOfTheDatabaseIsNotUsed() throws IOException {
+        fill(5);
+        byte[] older = Files.readAllBytes(file());
+        DurableState newer = fill(5).state;
+        Files.write(file(), older);
+
+        Opened opened = StoreDatabase.open(directory);
+        opened.database().close();
+
+        assertThat(opened.state().replica()).isNotEqualTo(newer.replica());
+        assertThat(opened.state().doubt()).contains("store.db was damaged");
+    }
+
+    @Test
+    void aReplicaThatNeverHadAStoreIsNoLoss() throws IOException {
+        fill(0);
+        Files.delete(file());
+
+        Opened opened = StoreDatabase.open(directory);
+        opened.database().close();
+
+        assertThat(opened.state().doubt()).isEmpty();
     }
 
     @Test
     void aFileOfTheFirstFormatIsUpgraded() throws Exception {
         RandomWrites writes = fill(50);
-        execute("ALTER TABLE quorate_state DROP COLUMN journal", "PRAGMA user_version = 1");
+        for (String column : List.of("journal", "transactions", "confirmed", "checksum"))
+            execute("ALTER TABLE quorate_state DROP COLUMN " + column);
+        execute("ALTER TABLE quorate_log DROP COLUMN checksum", "PRAGMA user_version = 1");
+        Files.delete(MarkFile.path(file()));
         for (int start = 0; start < 2; start++) {
             Opened opened = StoreDatabase.open(directory);
             assertSame(opened, writes.state, writes.tree);

@@ -1,0 +1,77 @@
+package org.quorate.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ClusterStore;
+import org.quorate.StoreEntry;
+import org.quorate.testing.TestCluster;
+
+/** The only node of a cluster starts with damaged files. */
+@Timeout(120)
+class DamagedNodeTest {
+    @TempDir
+    Path data;
+
+    private TestCluster start() {
+        return TestCluster.start(1, (number, builder) -> builder.dataDir(data));
+    }
+
+    @BeforeEach
+    void writeAValue() {
+        try (TestCluster cluster = start()) {
+            cluster.node(1).store().put("limit", "five hundred").join();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLostReplicaIsReadOnlyUntilAStoreIsCreated(boolean isDeleted) throws IOException {
+        Path file = data.resolve("store.db");
+        String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+        if (isDeleted) Files.delete(file);
+        else Files.writeString(file, content.replace("five hundred", "fine hundred"), StandardCharsets.ISO_8859_1);
+
+        for (int start = 1; start <= 2; start++)
+            try (TestCluster cluster = start()) {
+                ClusterStore store = cluster.node(1).store();
+                await().until(() -> store.status().join().message().contains("replica is lost"));
+                assertThatThrownBy(() -> store.withTimeout(Duration.ofMillis(200))
+                                .latest()
+                                .join())
+                        .hasMessageContainingAll("read-only", "store create");
+                if (start == 1) continue;
+
+                assertThat(store.admin().create().join().isWritable()).isTrue();
+                assertThat(store.get("limit")).isEmpty();
+            }
+
+        try (Stream<Path> files = Files.list(data)) {
+            assertThat(files.filter(each -> each.toString().contains("store.db.damaged-")))
+                    .hasSize(isDeleted ? 0 : 1);
+        }
+    }
+
+    @Test
+    void aLostMarkLosesNoData() throws IOException {
+        Files.delete(data.resolve("store.mark"));
+
+        try (TestCluster cluster = start()) {
+            assertThat(cluster.node(1).store().latest().join().get("limit").map(StoreEntry::text))
+                    .hasValue("five hundred");
+        }
+    }
+}
