@@ -31,6 +31,7 @@ class ReplicaSamplesTest {
         entry("request", REQUEST);
         entry("voters", VOTERS);
         entry("epoch", EPOCH);
+        entry("rules", Rules.entry(0, 2, NodeId.of(1)));
     }
 
     @Test
@@ -48,6 +49,14 @@ class ReplicaSamplesTest {
         message("entries", new ReplicaMessage.Entries(PEAR, List.of(EPOCH, VOTERS, REQUEST)));
     }
 
+    @Test
+    void messagesOfASenderThatKnowsTheSecondRules() {
+        ReplicaMessage.Report report =
+                new ReplicaMessage.Report(APPLE, new ViewId(36, 2), 100, 98, 1, Electorate.of(TWO), false);
+        message("report-with-rules-2", report, 2);
+        message("doubt", new ReplicaMessage.Doubt(report), 2);
+    }
+
     private static void entry(String name, LogEntry entry) {
         Samples.of("log-entry", 1)
                 .assertBothWays(
@@ -58,10 +67,14 @@ class ReplicaSamplesTest {
     }
 
     private static void message(String name, ReplicaMessage.Body body) {
+        message(name, body, Rules.FIRST);
+    }
+
+    private static void message(String name, ReplicaMessage.Body body, int rules) {
         Samples.of("replica-message", 1)
                 .assertBothWays(
                         name,
-                        new ReplicaMessage(STORE, VIEW, body),
+                        new ReplicaMessage(STORE, VIEW, body, rules),
                         ReplicaMessageCodec::encode,
                         bytes -> ReplicaMessageCodec.decode(bytes).orElseThrow());
     }
