@@ -2,13 +2,13 @@ package org.quorate.quorum.qnetd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.ArbiterStatus;
 import org.quorate.ClusterException;
+import org.quorate.interop.Await;
 import org.quorate.quorum.qdevice.wire.Message;
 import org.quorate.quorum.qdevice.wire.MessageType;
 import org.quorate.quorum.qdevice.wire.Option;
@@ -47,7 +48,11 @@ class ArbiterSocketsTest {
 
         bystander.connect(1, 12, List.of(1));
         ((SocketLine) bystander.lines.remove(2)).reset();
-        await().until(() -> server.status().clusters().get(0).nodes().size() == 1);
+        Await.until(
+                Duration.ofMinutes(1),
+                "the reset is noticed",
+                () -> "",
+                () -> server.status().clusters().get(0).nodes().size() == 1);
         bystander.settle();
         assertThat(bystander.holders).doesNotContain(1);
     }
