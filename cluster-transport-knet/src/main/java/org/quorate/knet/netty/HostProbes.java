@@ -58,14 +58,14 @@ final class HostProbes {
             if (socket != null) close(socket);
             boolean refused = e instanceof ConnectException;
             if (refused) loop.execute(answer);
-            return refused || isCutOff(own, e);
+            return refused || isCutOff(own, peer);
         }
     }
 
     /** Returns whether the route or the local address is gone, so that the peer is indeed out of reach. */
-    private static boolean isCutOff(InetAddress own, IOException failure) {
+    private static boolean isCutOff(InetAddress own, InetSocketAddress peer) {
         try {
-            return IcmpSockets.reason(failure) != null || NetworkInterface.getByInetAddress(own) == null;
+            return SocketErrors.hasNoRoute(own, peer) || NetworkInterface.getByInetAddress(own) == null;
         } catch (IOException unknown) {
             return false;
         }

@@ -14,12 +14,9 @@ import io.netty.util.concurrent.Future;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
-import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -201,21 +198,10 @@ final class IcmpSockets {
         }
 
         private void report(Throwable cause) {
-            UnreachableReason why = reason(cause);
+            UnreachableReason why = SocketErrors.unreachable(cause);
+            if (why == null && SocketErrors.hasNoRoute(way.own, way.peer)) why = UnreachableReason.NO_ROUTE;
             log.debug("{} to {}: {}", way.own, way.peer, cause.toString());
             if (why != null && channel.isOpen()) listener.unreachable(way.own, way.peer, why);
         }
-    }
-
-    /** Returns the reason that the network reports, or null for other errors. */
-    static @Nullable UnreachableReason reason(Throwable cause) {
-        String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-        if (cause instanceof PortUnreachableException || text.contains("connection refused"))
-            return UnreachableReason.PORT_CLOSED;
-        if (cause instanceof NoRouteToHostException || text.contains("no route to host"))
-            return UnreachableReason.NO_HOST;
-        if (text.contains("network is unreachable") || text.contains("network unreachable"))
-            return UnreachableReason.NO_ROUTE;
-        return null;
     }
 }

@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Collections;
-import java.util.Locale;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -42,13 +41,13 @@ final class InterfaceAddresses {
         if (isMissing(address.getAddress()))
             return new ClusterException(Code.ADDRESS_NOT_LOCAL, missing(address), cause);
         String where = text(address) + ": ";
-        if (isShortage(cause))
+        if (SocketErrors.isShortage(cause))
             return new ClusterException(
                     Code.QUEUE_FULL,
                     where + "the system is out of file descriptors or memory ("
                             + root(cause).getMessage() + "); raise the limit of open files (ulimit -n) or free memory",
                     cause);
-        if (isBusy(cause))
+        if (SocketErrors.isBusy(cause))
             return new ClusterException(
                     Code.PORT_BUSY,
                     where
@@ -74,24 +73,10 @@ final class InterfaceAddresses {
         return address.getAddress().getHostAddress() + " port " + address.getPort();
     }
 
-    /** Returns whether the system was out of file descriptors or memory, which may be temporary. */
-    private static boolean isShortage(Throwable cause) {
-        if (cause instanceof OutOfMemoryError) return true;
-        String text = String.valueOf(root(cause).getMessage()).toLowerCase(Locale.ROOT);
-        return text.contains("too many open files")
-                || text.contains("cannot allocate memory")
-                || text.contains("no buffer space");
-    }
-
     static Throwable root(Throwable cause) {
         Throwable root = cause;
         while (root.getCause() != null) root = root.getCause();
         return root;
-    }
-
-    private static boolean isBusy(Throwable cause) {
-        String text = String.valueOf(cause.getMessage());
-        return cause instanceof BindException || text.contains("in use");
     }
 
     /**

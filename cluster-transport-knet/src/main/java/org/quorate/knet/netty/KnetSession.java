@@ -431,7 +431,7 @@ public final class KnetSession implements TransportSession {
         public void sendFailed(LinkSocket socket, Throwable cause) {
             if (stopped) return;
             log.debug("{}: {}", socket.wanted, cause.toString());
-            if (!LinkSocket.isTooLong(cause)) {
+            if (!SocketErrors.isTooLong(cause)) {
                 engine.sendFailed();
                 return;
             }

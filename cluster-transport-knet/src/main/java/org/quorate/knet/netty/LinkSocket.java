@@ -355,11 +355,6 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
         if (!retired) events.closed(this);
     }
 
-    /** Returns whether the kernel rejected a datagram because it exceeds the MTU of the interface. */
-    static boolean isTooLong(Throwable cause) {
-        return String.valueOf(cause.getMessage()).contains("too long");
-    }
-
     Channel channel() {
         return channel;
     }
