@@ -12,10 +12,15 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The disk of this host. Thread-safe. */
 public final class HostDisk implements Disk {
     private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwx------");
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+    private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
 
     private final boolean posix;
 
@@ -92,7 +97,29 @@ public final class HostDisk implements Disk {
     public void force(Path directory) throws IOException {
         if (!posix) return;
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            try {
+                channel.force(true);
+            } catch (IOException failed) {
+                if (!isUnsupported(failed)) throw failed;
+                if (!HAS_WARNED.getAndSet(true))
+                    LOG.warn(
+                            "the file system of {} cannot sync directories, so a power cut may undo the creation or"
+                                    + " replacement of files; prefer a local disk",
+                            directory);
+            }
+        }
+    }
+
+    /**
+     * Returns whether a sync has failed with EINVAL, as on some shared folders and network mounts. Java reports only a
+     * translated text, so it is compared with that for {@code /dev/null}, which cannot be synced either.
+     */
+    static boolean isUnsupported(IOException failure) {
+        try (FileChannel sample = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ)) {
+            sample.force(true);
+            return false;
+        } catch (IOException unsupported) {
+            return unsupported.getMessage() != null && unsupported.getMessage().equals(failure.getMessage());
         }
     }
 
