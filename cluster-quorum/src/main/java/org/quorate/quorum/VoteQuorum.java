@@ -5,7 +5,6 @@ import java.util.List;
 import org.quorate.ClusterException;
 import org.quorate.quorum.qdevice.DeviceOptions;
 import org.quorate.quorum.qdevice.io.QuorumWithDevice;
-import org.quorate.quorum.qdevice.wire.Algorithm;
 import org.quorate.quorum.vote.VoteEngine;
 import org.quorate.quorum.vote.VoteOptions;
 import org.quorate.quorum.vote.VoteWarnings;
@@ -54,15 +53,7 @@ public final class VoteQuorum implements QuorumProvider {
     public List<String> warnings(QuorumSettings settings) {
         List<String> warnings = new ArrayList<>(VoteWarnings.of(VoteOptions.of(settings), settings));
         try {
-            if (DeviceOptions.of(settings, false)
-                    .filter(device -> device.algorithm() == Algorithm.TEST)
-                    .isPresent())
-                warnings.add("the algorithm test of the quorum device votes for every partition; use ffsplit");
-            if (DeviceOptions.of(settings, false)
-                    .filter(device -> device.algorithm() == Algorithm.TWO_NODE_LMS)
-                    .isPresent())
-                warnings.add(
-                        "the algorithm 2nodelms of the quorum device can leave both nodes without quorum; use ffsplit");
+            DeviceOptions.of(settings, false).ifPresent(device -> warnings.addAll(device.warnings()));
         } catch (ClusterException invalid) {
             warnings.add("the quorum device is not used: " + invalid.getMessage());
         }

@@ -1,5 +1,6 @@
 package org.quorate.quorum.qdevice;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.NodeConfig;
@@ -70,6 +71,22 @@ public record DeviceOptions(
                 heartbeat,
                 timeout / 2,
                 HeuristicsOptions.of(in, votes, hasJavaCheck)));
+    }
+
+    /** Returns what is allowed, but risky. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (algorithm == Algorithm.TEST)
+            warnings.add("the algorithm test of the quorum device votes for every partition; use ffsplit");
+        if (algorithm == Algorithm.TWO_NODE_LMS)
+            warnings.add(
+                    "the algorithm 2nodelms of the quorum device can leave both nodes without quorum; use ffsplit");
+        for (List<String> command : heuristics.commands())
+            if (heuristics.mode() != HeuristicsOptions.Mode.OFF
+                    && !command.get(0).matches(".*[/\\\\].*"))
+                warnings.add("corosync-qdevice does not search PATH for heuristics, so its nodes would lose every tie;"
+                        + " give the whole path of " + command.get(0));
+        return warnings;
     }
 
     /** Returns host and port for messages. */

@@ -32,6 +32,21 @@ class DeviceClientTest {
     private static final Send CONFIRM =
             new Send(Message.of(MessageType.VOTE_INFO_REPLY).with(Option.SEQUENCE, 1));
 
+    @ParameterizedTest
+    @CsvSource({
+        "device.net.algorithm=test, every partition",
+        "device.net.algorithm=2nodelms, without quorum",
+        "device.heuristics.exec_a=ping gateway, whole path of ping"
+    })
+    void aRiskyOptionGetsAWarning(String option, String warning) {
+        assertThat(new VoteQuorum().warnings(DeviceLab.settings(option, "device.heuristics.mode=on")))
+                .anyMatch(each -> each.contains(warning));
+        assertThat(new VoteQuorum()
+                        .warnings(DeviceLab.settings(
+                                "device.heuristics.exec_a=/bin/ping gateway", "device.heuristics.mode=on")))
+                .noneMatch(each -> each.contains(warning) || each.contains("path"));
+    }
+
     @Test
     void givesUpTheVoteBeforeItConfirmsThat() {
         assertThat(DeviceLab.granted().vote(Vote.NACK, RING))
