@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * String token = node.admin().createJoinToken(Duration.ofMinutes(15)).join();
  * node.admin().addLink(1, Map.of("app-1", "192.168.7.11", "app-2", "192.168.7.12")).join();
  * }</pre>
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface ClusterAdmin {
     /** Returns the same operations with other options; by default {@link ChangeOptions#DEFAULT}. */
@@ -104,6 +106,11 @@ public interface ClusterAdmin {
      * the time when it expires. Source: pvecm updatecerts.
      */
     CompletableFuture<Instant> renewCertificate();
+
+    /** Like {@link #renewCertificate}, but also reports what was replaced. */
+    default CompletableFuture<CertificateReport> updateCertificates() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("updateCertificates"));
+    }
 
     /**
      * Adds link {@code number}, 0 to 7, with an address for every node by name. First, all online members probe the

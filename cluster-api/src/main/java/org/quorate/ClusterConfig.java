@@ -104,6 +104,16 @@ public record ClusterConfig(
     }
 
     /**
+     * Returns {@code system.state_dir} of a corosync.conf, which is the data directory of a node that is given no
+     * other. Blocks.
+     *
+     * @throws ClusterException like {@link #read}
+     */
+    public static Optional<Path> readStateDir(Path corosyncConf) {
+        return Implementation.find().readStateDir(corosyncConf);
+    }
+
+    /**
      * Checks a corosync.conf without resolving host names or opening sockets, and returns warnings about unusual or
      * dangerous settings, one message each. Blocks.
      *

@@ -31,6 +31,8 @@ import org.quorate.spi.QuorumProvider;
  *
  * <p><b>When the node stops</b>, futures fail with {@link ClusterException.Code#CLOSED}. It cannot be started again:
  * build a new one with the same data directory.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface ClusterManager extends AutoCloseable {
     /** Creates a builder. */
@@ -249,6 +251,16 @@ public interface ClusterManager extends AutoCloseable {
         Builder createIfAbsent(String clusterName);
 
         /**
+         * Sets what each node beyond two adds to the token timeout of a cluster that {@link #createIfAbsent} creates.
+         * The default is 125 ms. {@link ClusterAdmin#setTokenCoefficient} changes it later.
+         *
+         * @throws IllegalArgumentException if it is negative or more than {@link Integer#MAX_VALUE} milliseconds
+         */
+        default Builder tokenCoefficient(Duration coefficient) {
+            throw new UnsupportedOperationException("tokenCoefficient");
+        }
+
+        /**
          * Joins a cluster if the data directory contains none. A join is all or nothing: both sides check everything
          * first, and probe each link in both directions. Source: pvecm add.
          */
@@ -324,5 +336,16 @@ public interface ClusterManager extends AutoCloseable {
          *     directory contains no cluster and none is to be created or joined
          */
         NodeSetup prepare();
+
+        /**
+         * Like {@link ClusterAdmin#updateCertificates}, for a node that is not running. Requires a data directory.
+         * Blocks.
+         *
+         * @param force whether to renew the node's certificate even if it is valid
+         * @throws ClusterException if the directory contains no cluster, or the certificates cannot be replaced
+         */
+        default CertificateReport updateCertificates(boolean force) {
+            throw new UnsupportedOperationException("updateCertificates");
+        }
     }
 }

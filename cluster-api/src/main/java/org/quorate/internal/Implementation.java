@@ -2,6 +2,7 @@ package org.quorate.internal;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
@@ -37,6 +38,8 @@ public interface Implementation {
     void writeKey(Path file, byte[] key);
 
     ClusterConfig readConfig(Path corosyncConf);
+
+    Optional<Path> readStateDir(Path corosyncConf);
 
     /** Returns warnings about a corosync.conf; throws a {@link ClusterException} if a node could not start with it. */
     List<String> checkConfig(Path corosyncConf);

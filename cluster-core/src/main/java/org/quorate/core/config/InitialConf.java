@@ -19,11 +19,17 @@ import org.quorate.core.config.ConfSection.ConfKey;
  * @param nodeId the ID of the node
  * @param votes the votes of the node, 1 or more
  * @param links at least one link by number, 0 to 7; numbers may be skipped
+ * @param tokenCoefficientMillis added to the token timeout for each node beyond two
  */
 public record InitialConf(
-        String clusterName, String nodeName, NodeId nodeId, int votes, SortedMap<Integer, LinkParameter> links) {
+        String clusterName,
+        String nodeName,
+        NodeId nodeId,
+        int votes,
+        SortedMap<Integer, LinkParameter> links,
+        int tokenCoefficientMillis) {
     /** Added to the token timeout for each node beyond two, as in clusters of Proxmox VE. Corosync's default is 650. */
-    private static final int TOKEN_COEFFICIENT_MILLIS = 125;
+    public static final int TOKEN_COEFFICIENT_MILLIS = 125;
 
     /** Throws a {@link ClusterException} if a value is invalid. */
     public InitialConf {
@@ -59,7 +65,7 @@ public record InitialConf(
                 ConfKey.of("secauth", "on"),
                 ConfKey.of("ip_version", "ipv4-6"),
                 ConfKey.of("link_mode", "passive"),
-                ConfKey.of("token_coefficient", Integer.toString(TOKEN_COEFFICIENT_MILLIS)));
+                ConfKey.of("token_coefficient", Integer.toString(tokenCoefficientMillis)));
         return ConfSection.of(
                 "",
                 List.of(),

@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
+import org.quorate.CertificateReport;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -50,7 +51,12 @@ public final class CertificateUpdate {
      * @param notAfter when the node's certificate expires
      * @param fingerprint the fingerprint of the node's certificate
      */
-    public record Result(boolean authorityMade, boolean certificateMade, Instant notAfter, String fingerprint) {}
+    public record Result(boolean authorityMade, boolean certificateMade, Instant notAfter, String fingerprint) {
+        /** Returns this result for the application. */
+        public CertificateReport report() {
+            return new CertificateReport(authorityMade, certificateMade, notAfter, fingerprint);
+        }
+    }
 
     /**
      * Updates the certificates in {@code directory}. Blocks.

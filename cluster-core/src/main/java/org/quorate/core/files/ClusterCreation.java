@@ -79,8 +79,13 @@ public final class ClusterCreation {
         OwnAddresses.nameProblem(options.nodeName(), host).ifPresent(problem -> {
             throw new ClusterException(Code.NAME_INVALID, problem);
         });
-        InitialConf conf =
-                new InitialConf(options.clusterName(), own.nodeName(), options.nodeId(), options.votes(), own.links());
+        InitialConf conf = new InitialConf(
+                options.clusterName(),
+                own.nodeName(),
+                options.nodeId(),
+                options.votes(),
+                own.links(),
+                options.tokenCoefficientMillis());
         String text = ConfWriter.text(conf.tree());
         checkDirectory();
         boolean fresh = !Files.exists(directory);

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.NodeId;
+import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LinkParameter;
 
 /**
@@ -14,11 +15,23 @@ import org.quorate.core.config.LinkParameter;
  * @param links the first node's addresses by link; empty to use the address of the host name for link 0
  * @param nodeId the ID of the first node
  * @param votes the votes of the first node
+ * @param tokenCoefficientMillis added to the token timeout for each node beyond two
  */
 public record CreateOptions(
-        String clusterName, String nodeName, SortedMap<Integer, LinkParameter> links, NodeId nodeId, int votes) {
+        String clusterName,
+        String nodeName,
+        SortedMap<Integer, LinkParameter> links,
+        NodeId nodeId,
+        int votes,
+        int tokenCoefficientMillis) {
     public CreateOptions {
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+    }
+
+    /** Creates options with the default token coefficient. */
+    public CreateOptions(
+            String clusterName, String nodeName, SortedMap<Integer, LinkParameter> links, NodeId nodeId, int votes) {
+        this(clusterName, nodeName, links, nodeId, votes, InitialConf.TOKEN_COEFFICIENT_MILLIS);
     }
 
     /** Returns the default options. */
@@ -28,18 +41,23 @@ public record CreateOptions(
 
     /** Returns a copy with another node name. */
     public CreateOptions withNodeName(String name) {
-        return new CreateOptions(clusterName, name, links, nodeId, votes);
+        return new CreateOptions(clusterName, name, links, nodeId, votes, tokenCoefficientMillis);
     }
 
     /** Returns a copy with another id and votes. */
     public CreateOptions withPlace(NodeId id, int newVotes) {
-        return new CreateOptions(clusterName, nodeName, links, id, newVotes);
+        return new CreateOptions(clusterName, nodeName, links, id, newVotes, tokenCoefficientMillis);
     }
 
     /** Returns a copy with another address on one link. */
     public CreateOptions withLink(int number, LinkParameter link) {
         TreeMap<Integer, LinkParameter> more = new TreeMap<>(links);
         more.put(number, link);
-        return new CreateOptions(clusterName, nodeName, more, nodeId, votes);
+        return new CreateOptions(clusterName, nodeName, more, nodeId, votes, tokenCoefficientMillis);
+    }
+
+    /** Returns a copy with this token coefficient. */
+    public CreateOptions withTokenCoefficient(int millis) {
+        return new CreateOptions(clusterName, nodeName, links, nodeId, votes, millis);
     }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
@@ -58,6 +59,11 @@ public final class CoreImplementation implements Implementation {
     @Override
     public ClusterConfig readConfig(Path corosyncConf) {
         return ConfFile.read(corosyncConf).toClusterConfig();
+    }
+
+    @Override
+    public Optional<Path> readStateDir(Path corosyncConf) {
+        return ConfFile.read(corosyncConf).stateDir();
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.CertificateReport;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.JoinInfo;
@@ -142,12 +142,13 @@ final class MemberServices implements AutoCloseable {
         return NodeDirectory.at(environment.dataDir()).joinInfo(environment.host());
     }
 
-    /** Renews this node's certificate if needed, or if {@code force} is set. Returns when it expires. */
-    Instant renewCertificate(boolean force) {
-        Instant end = CertificateUpdate.run(environment.dataDir(), force, environment.host(), environment.clock())
-                .notAfter();
+    /** Renews this node's certificate if needed, or if {@code force} is set. */
+    CertificateReport renewCertificate(boolean force) {
+        CertificateReport report = CertificateUpdate.run(
+                        environment.dataDir(), force, environment.host(), environment.clock())
+                .report();
         changes.publishRenewedCertificate();
-        return end;
+        return report;
     }
 
     LocalHost host() {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.quorate.CertificateReport;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
 import org.quorate.ClusterAdmin;
@@ -164,6 +165,11 @@ final class NodeAdmin implements ClusterAdmin {
 
     @Override
     public CompletableFuture<Instant> renewCertificate() {
+        return task(() -> services.get().renewCertificate(options.isForced()).expires());
+    }
+
+    @Override
+    public CompletableFuture<CertificateReport> updateCertificates() {
         return task(() -> services.get().renewCertificate(options.isForced()));
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.quorate.CertificateReport;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -27,6 +28,7 @@ import org.quorate.Link;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.NodeSetup;
+import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.NodeDirectory;
@@ -56,6 +58,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable JoinAddress joinAddress;
     private final List<Link> links = new ArrayList<>();
     private @Nullable String newCluster;
+    private int tokenCoefficientMillis = InitialConf.TOKEN_COEFFICIENT_MILLIS;
     private @Nullable JoinRequest request;
     private @Nullable Function<FixedConfig, NodeSettings> config;
     private final List<ClusterListener> listeners = new ArrayList<>();
@@ -123,6 +126,15 @@ public final class NodeBuilder implements ClusterManager.Builder {
     @Override
     public NodeBuilder createIfAbsent(String clusterName) {
         this.newCluster = clusterName;
+        return this;
+    }
+
+    @Override
+    public NodeBuilder tokenCoefficient(Duration coefficient) {
+        if (coefficient.isNegative() || coefficient.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) > 0)
+            throw new IllegalArgumentException(
+                    "the token coefficient " + coefficient + " is not in 0.." + Integer.MAX_VALUE + " ms");
+        this.tokenCoefficientMillis = (int) coefficient.toMillis();
         return this;
     }
 
@@ -285,6 +297,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 nodeName,
                 nodeId,
                 votes,
+                tokenCoefficientMillis,
                 List.copyOf(links),
                 Optional.ofNullable(joinAddress),
                 Map.copyOf(attributes),
@@ -304,6 +317,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
     @Override
     public NodeSetup prepare() {
         return OwnThread.run("cluster-prepare", this::prepareHere);
+    }
+
+    @Override
+    public CertificateReport updateCertificates(boolean force) {
+        return OwnThread.run(
+                "cluster-certificates",
+                () -> CertificateUpdate.run(environment().dataDir(), force, host, clock)
+                        .report());
     }
 
     private NodeSetup prepareHere() {

@@ -31,6 +31,7 @@ import org.quorate.spi.QuorumProvider;
  * @param nodeName empty for the host name without its domain
  * @param nodeId id in a new cluster
  * @param votes in a new cluster
+ * @param tokenCoefficientMillis of a new cluster
  * @param links own addresses in a new cluster
  * @param joinAddress where joining machines connect; empty for the default address and port
  * @param attributes what the node publishes
@@ -47,6 +48,7 @@ record NodeEnvironment(
         String nodeName,
         OptionalInt nodeId,
         OptionalInt votes,
+        int tokenCoefficientMillis,
         List<Link> links,
         Optional<JoinAddress> joinAddress,
         Map<String, String> attributes,
@@ -64,6 +66,7 @@ record NodeEnvironment(
     CreateOptions newCluster(String clusterName) {
         CreateOptions options = CreateOptions.of(clusterName)
                 .withNodeName(nodeName)
+                .withTokenCoefficient(tokenCoefficientMillis)
                 .withPlace(NodeId.of(nodeId.orElse(1)), votes.orElse(1));
         for (Link link : links)
             options = options.withLink(link.number(), new LinkParameter(link.address(), link.priority(), link.port()));

@@ -28,10 +28,12 @@ interface AdminRequest {
     }
 
     /**
-     * Returns the field {@code timeoutMillis}; throws an {@link AdminException} if it is not 1 to {@code maxMillis}.
+     * Returns the field {@code timeoutMillis}, formerly {@code limitMillis};
+     * throws an {@link AdminException} if it is not 1 to {@code maxMillis}.
      */
     default Duration timeout(long defaultMillis, int maxMillis) {
-        long millis = body().number("timeoutMillis").orElse(defaultMillis);
+        long millis = body().number("timeoutMillis")
+                .orElse(body().number("limitMillis").orElse(defaultMillis));
         if (millis < 1 || millis > maxMillis)
             throw new AdminException("the timeout is " + millis + " ms but must be 1 to " + maxMillis + " ms");
         return Duration.ofMillis(millis);
@@ -68,7 +70,7 @@ interface AdminRequest {
 
     /** Reports the progress of the request to the user. */
     default void progress(String message) {
-        line(new JsonObject().put("kind", "progress").put("message", message));
+        line(new JsonObject().put("kind", "progress").put("message", message).put("sentence", message));
     }
 
     /** Answers with the result of {@code stage}, or refuses with its failure. */

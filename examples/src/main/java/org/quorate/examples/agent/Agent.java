@@ -1,5 +1,6 @@
 package org.quorate.examples.agent;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +98,10 @@ public final class Agent {
                 name,
                 event -> events.event(
                         event.text("kind").orElse("group"),
-                        new JsonObject().put("group", name).putAll(event.without("kind")))));
+                        new JsonObject()
+                                .put("group", name)
+                                .putAll(event.without("kind"))
+                                .putText("kind", event.text("kind")))));
     }
 
     /** Stops the node; {@link #run} returns afterwards. Idempotent. */
@@ -114,7 +118,7 @@ public final class Agent {
         Outcome end;
         try (AdminSocket open = AdminSocket.open(dataDir, CLIENT_TIMEOUT, commands::accept)) {
             socket = open;
-            events.event("start", start);
+            events.event("start", new JsonObject().putAll(start).putAll(ConfFields.of(confFile(), dataDir)));
             LockedJob.killFormerJobs(dataDir);
             begin();
             end = ending.join();
@@ -133,9 +137,8 @@ public final class Agent {
 
     /** Collects files that help to explain a problem. */
     private void support(AdminRequest request) {
-        CompletableFuture<SupportBundle> bundle = CompletableFuture.supplyAsync(
-                () -> new SupportBundle(dataDir, conf == null ? dataDir.resolve("corosync.conf") : conf)
-                        .agent(events.recent()));
+        CompletableFuture<SupportBundle> bundle =
+                CompletableFuture.supplyAsync(() -> new SupportBundle(dataDir, confFile()).agent(events.recent()));
         CompletableFuture<ClusterStatus> status = node.isDone()
                 ? node.thenCompose(ClusterManager::status)
                 : CompletableFuture.failedFuture(new AdminException("the node is starting"));
@@ -145,11 +148,20 @@ public final class Agent {
                 files -> new JsonObject().put("files", files.files()));
     }
 
+    private Path confFile() {
+        return conf == null ? dataDir.resolve("corosync.conf") : conf;
+    }
+
+    private void printState(String state, String why) {
+        events.event("state", new JsonObject().put("state", state).put("why", why));
+    }
+
     /** Starts the node. */
     private synchronized void begin() {
         if (ending.isDone()) return;
         CompletableFuture<ClusterManager> next = new CompletableFuture<>();
         node = next;
+        if (Files.exists(confFile())) printState("JOINING", "the node is starting");
         starting = nodes.get().startAsync();
         AgentCommands.then(starting, (started, failure) -> {
             try {
@@ -165,8 +177,12 @@ public final class Agent {
 
     private void started(ClusterManager started) {
         events.setNode(started.self().id());
+        JsonObject files = ConfFields.of(confFile(), dataDir);
         AgentCommands.then(started.status(), (status, stopped) -> {
-            if (stopped == null) events.event("cluster", StatusJson.cluster(status));
+            if (stopped == null) {
+                events.event("cluster", files.putAll(StatusJson.cluster(status)));
+                printState("MEMBER", "the node has its first membership");
+            }
             started.addListener(new NodeEvents(events));
         });
         startListeners.forEach(listener -> listener.accept(started));
@@ -189,7 +205,7 @@ public final class Agent {
 
     private void awaitCluster(Throwable reason) {
         events.setNode(null);
-        events.event("state", new JsonObject().put("state", "STANDALONE").put("why", Failures.message(reason)));
+        printState("STANDALONE", Failures.message(reason));
     }
 
     /** Waits for another cluster, and ends the streams of all clients. */
@@ -281,6 +297,7 @@ public final class Agent {
             last.get(START_SECONDS, TimeUnit.SECONDS).close();
         } catch (TimeoutException slow) {
             last.cancel(false); // closes the node when it has started
+            events.event("leave-failed", new JsonObject().put("why", "the node was still starting"));
         } catch (ExecutionException none) {
             // There is no node.
         } catch (InterruptedException hurry) {

@@ -5,7 +5,6 @@ import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.quorate.NodeId;
 import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.ConfigJson;
 
 /** The commands that change the cluster. A client receives lines of kind {@code progress}, then the report. */
 final class ChangeCommands {
@@ -48,7 +48,7 @@ final class ChangeCommands {
         all.put("join-token", ChangeCommands::createToken);
         all.put(
                 "updatecerts",
-                (node, r) -> r.answer(node.admin().with(options(r)).renewCertificate(), ChangeCommands::certificate));
+                (node, r) -> r.answer(node.admin().with(options(r)).updateCertificates(), ConfigJson::certificates));
         all.put("reload", (node, r) -> r.answer(node.admin().reload(), ChangeCommands::json));
         return all;
     }
@@ -109,13 +109,6 @@ final class ChangeCommands {
         if (password.length > 0) request.progress("hashing the password"); // may outlast the timeout of a single answer
         request.answer(node.admin().setJoinPassword(password), set -> new JsonObject().put("text", done));
         Arrays.fill(password, '\0');
-    }
-
-    /** Reports when the node's certificate expires. */
-    private static JsonObject certificate(Instant expires) {
-        return JsonObject.withSchema()
-                .put("expires", expires)
-                .put("text", "The certificate of this node is valid until " + expires + ".\n");
     }
 
     /** Returns the report of a change. */
@@ -243,6 +236,7 @@ final class ChangeCommands {
                         .put("kind", "progress")
                         .put("step", progress.step())
                         .put("message", progress.message())
+                        .put("sentence", progress.message())
                         .put("fraction", progress.fraction())));
         OptionalLong version = request.body().number("ifVersion");
         if (version.isPresent()) options = options.ifVersion(version.getAsLong());

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -15,6 +16,7 @@ import org.quorate.GroupChange;
 import org.quorate.GroupListener;
 import org.quorate.GroupMember;
 import org.quorate.GroupMessage;
+import org.quorate.NodeId;
 import org.quorate.Replies;
 import org.quorate.RequestGroup;
 import org.quorate.examples.json.JsonObject;
@@ -93,12 +95,15 @@ final class GroupCommands {
 
     private static void request(ClusterManager node, AdminRequest request) {
         Duration timeout = request.timeout(2000, MAX_REQUEST_MILLIS);
+        int target = request.body().has("nodeId") ? request.number("nodeId") : 0;
+        Optional<NodeId> only = target == 0 ? Optional.empty() : Optional.of(NodeId.of(target));
         byte[] payload = request.text("text").getBytes(StandardCharsets.UTF_8);
         RequestGroup group = node.joinRequestGroup(request.text("group"), (requester, question) -> {
             throw new IllegalStateException("this member only sends requests");
         });
-        CompletionStage<Replies> replies =
-                group.requestAll(payload, timeout).whenComplete((done, failure) -> group.close());
+        CompletionStage<Replies> replies = only.map(id -> NodeRequest.send(group, id, payload, timeout))
+                .orElseGet(() -> group.requestAll(payload, timeout))
+                .whenComplete((done, failure) -> group.close());
         request.answer(replies, all -> json(all, group.self()));
     }
 

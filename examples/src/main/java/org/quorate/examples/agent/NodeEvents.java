@@ -1,9 +1,13 @@
 package org.quorate.examples.agent;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
+import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.Quorum;
 import org.quorate.View;
@@ -13,6 +17,9 @@ import org.quorate.examples.status.StatusJson;
 /** Writes the callbacks of a node to an {@link EventLog}. */
 final class NodeEvents implements ClusterListener {
     private final EventLog log;
+
+    /** The diagnosis of each link that is in trouble, by peer and link. Confined to the callbacks. */
+    private final Map<List<Integer>, LinkDiagnosis.Kind> troubles = new HashMap<>();
 
     NodeEvents(EventLog log) {
         this.log = log;
@@ -30,7 +37,12 @@ final class NodeEvents implements ClusterListener {
 
     @Override
     public void onLinkChange(LinkStatus link) {
-        log.event("link", StatusJson.link(link));
+        JsonObject fields = StatusJson.link(link);
+        log.event("link", fields);
+        List<Integer> key = List.of(link.peer().value(), link.link());
+        LinkDiagnosis.Kind kind = link.diagnosis().kind();
+        boolean isNews = kind.isTrouble() ? troubles.put(key, kind) != kind : troubles.remove(key) != null;
+        if (isNews) log.event("link-diagnosis", fields);
     }
 
     @Override

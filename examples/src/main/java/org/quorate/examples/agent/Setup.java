@@ -1,11 +1,13 @@
 package org.quorate.examples.agent;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
@@ -43,6 +45,8 @@ public final class Setup {
         request.text("nodeName").filter(name -> !name.isEmpty()).ifPresent(node::nodeName);
         if (request.has("nodeId")) node.nodeId(number(request, "nodeId", 0));
         if (request.has("votes")) node.votes(number(request, "votes", 0));
+        if (request.has("tokenCoefficient"))
+            node.tokenCoefficient(Duration.ofMillis(number(request, "tokenCoefficient", 0)));
         for (JsonObject link : request.objects("links")) node.link(link(link));
         if (creates)
             node.createIfAbsent(request.text("name")
@@ -61,10 +65,8 @@ public final class Setup {
 
     private static Link link(JsonObject request) {
         int number = number(request, "link", 0);
-        return Link.udp(
-                        number,
-                        request.text("address").orElse(""),
-                        number(request, "port", LinkConfig.DEFAULT_PORT + number))
+        int port = number(request, "port", 0);
+        return Link.udp(number, request.text("address").orElse(""), port == 0 ? LinkConfig.DEFAULT_PORT + number : port)
                 .priority(number(request, "priority", 0));
     }
 
@@ -99,16 +101,25 @@ public final class Setup {
             text.append("Warning: ").append(warning).append(".\n");
         text.append(verb + " cluster " + done.clusterName() + " with node " + done.name() + " (" + done.id() + ") in "
                 + dataDir + ".\n");
+        ClusterConfig config = ClusterConfig.read(dataDir.resolve("corosync.conf"));
         List<JsonObject> links = new ArrayList<>();
         done.joinInfo().ifPresent(info -> {
             info.links().forEach((link, address) -> {
                 text.append("Link " + link + ": " + address).append('\n');
-                links.add(new JsonObject().put("link", link).put("address", address));
+                links.add(new JsonObject()
+                        .put("link", link)
+                        .put("address", address)
+                        .put(
+                                "priority",
+                                config.links()
+                                        .getOrDefault(link, LinkConfig.of(link))
+                                        .priority()));
             });
             text.append("Fingerprint: ").append(info.fingerprint()).append('\n');
         });
         return JsonObject.withSchema()
                 .put("cluster", done.clusterName())
+                .put("configVersion", config.configVersion())
                 .put("node", done.name())
                 .put("nodeId", done.id().value())
                 .put("votes", done.votes())

@@ -1,5 +1,6 @@
 package org.quorate.examples.cli;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -7,12 +8,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterManager;
 import org.quorate.examples.agent.Agent;
 import org.quorate.examples.agent.EventLog;
@@ -72,8 +75,13 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path dataDir = dataDir();
-        if (nodeId != null && conf == null) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
+        Path dataDir = optionalDataDir()
+                .or(() -> Optional.ofNullable(conf).flatMap(ClusterConfig::readStateDir))
+                .orElseGet(this::dataDir);
+        if (nodeId != null && conf == null) {
+            conf = dataDir.resolve("corosync.conf");
+            if (!Files.exists(conf)) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
+        }
         if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
             throw wrongUsage("--lease-time must be more than 0 and at most 24h");
         CompletableFuture<Agent.Outcome> ended = new CompletableFuture<>();

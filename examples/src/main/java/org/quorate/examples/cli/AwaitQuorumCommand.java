@@ -1,6 +1,7 @@
 package org.quorate.examples.cli;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,13 +21,21 @@ final class AwaitQuorumCommand extends AgentQuery {
             description = "timeout in seconds (default: ${DEFAULT-VALUE})")
     private int timeoutSeconds;
 
+    /** The former name of {@code --timeout}. */
+    @Option(names = "--limit", paramLabel = "S", hidden = true)
+    private @Nullable Integer limitSeconds;
+
     @Override
     void describe(JsonObject request) {
-        request.put("timeoutMillis", timeoutSeconds * 1000L);
+        request.put("timeoutMillis", seconds() * 1000L);
     }
 
     @Override
     Duration timeout() {
-        return TIMEOUT.plusSeconds(timeoutSeconds);
+        return TIMEOUT.plusSeconds(seconds());
+    }
+
+    private int seconds() {
+        return limitSeconds == null ? timeoutSeconds : limitSeconds;
     }
 }

@@ -3,6 +3,7 @@ package org.quorate.examples.cli;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Option;
 
@@ -31,6 +32,10 @@ final class ChangeOptions {
             description = "seconds in which the members must agree (default: ${DEFAULT-VALUE})")
     private int timeoutSeconds;
 
+    /** The former name of {@code --timeout}. */
+    @Option(names = "--limit", paramLabel = "S", hidden = true)
+    private @Nullable Integer limitSeconds;
+
     @Option(
             names = "--dry-run",
             description = "change nothing: print the lines that would change, and everything that prevents it")
@@ -48,10 +53,11 @@ final class ChangeOptions {
     int send(QuorateCommand command, JsonObject change) {
         List<JsonObject> nodes =
                 prepared.stream().map(id -> new JsonObject().put("node", id)).toList();
-        change.put("force", force)
-                .put("dryRun", dryRun)
-                .put("prepared", nodes)
-                .put("timeoutMillis", timeoutSeconds * 1000L);
-        return command.ask(change, Duration.ofSeconds(timeoutSeconds).plus(EXTRA_TIME), json);
+        change.put("force", force).put("dryRun", dryRun).put("prepared", nodes).put("timeoutMillis", seconds() * 1000L);
+        return command.ask(change, Duration.ofSeconds(seconds()).plus(EXTRA_TIME), json);
+    }
+
+    private int seconds() {
+        return limitSeconds == null ? timeoutSeconds : limitSeconds;
     }
 }

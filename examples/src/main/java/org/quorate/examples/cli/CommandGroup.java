@@ -1,6 +1,6 @@
 package org.quorate.examples.cli;
 
-import java.util.TreeSet;
+import picocli.CommandLine;
 
 /** A command that only has subcommands. */
 abstract class CommandGroup extends QuorateCommand implements Runnable {
@@ -8,6 +8,14 @@ abstract class CommandGroup extends QuorateCommand implements Runnable {
     @Override
     public final void run() {
         throw wrongUsage("Missing command after '" + spec().qualifiedName() + "': "
-                + String.join(", ", new TreeSet<>(spec().subcommands().keySet())));
+                + String.join(
+                        ", ",
+                        spec().subcommands().values().stream()
+                                .filter(each ->
+                                        !each.getCommandSpec().usageMessage().hidden())
+                                .map(CommandLine::getCommandName)
+                                .sorted()
+                                .distinct()
+                                .toList()));
     }
 }

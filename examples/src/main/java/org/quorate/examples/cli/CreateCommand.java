@@ -1,6 +1,7 @@
 package org.quorate.examples.cli;
 
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,12 +24,20 @@ final class CreateCommand extends SetupCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions node = new NodeOptions();
 
+    @Option(
+            names = "--token-coefficient",
+            paramLabel = "MS",
+            description = "time that each node beyond two adds to the token timeout (default: 125)")
+    private @Nullable Integer tokenCoefficient;
+
     @Option(names = "--json", description = JSON)
     private boolean json;
 
     @Override
     public Integer call() {
-        return setUp(
-                node.addTo(new JsonObject().put("command", "create").put("name", name)), json, fingerprint -> false);
+        JsonObject request =
+                node.addTo(new JsonObject().put("command", "create").put("name", name));
+        if (tokenCoefficient != null) request.put("tokenCoefficient", tokenCoefficient);
+        return setUp(request, json, fingerprint -> false);
     }
 }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Command;
@@ -67,7 +68,7 @@ final class GroupCommand extends CommandGroup {
     int members(@Mixin SharedGroup group) {
         JsonObject answer = AdminClient.ask(
                 dataDir(), new JsonObject().put("command", "group members").put("group", group.name()), TIMEOUT);
-        out().println(answer.without("ok"));
+        out().println(answer);
         return 0;
     }
 
@@ -85,16 +86,24 @@ final class GroupCommand extends CommandGroup {
                             paramLabel = "MS",
                             defaultValue = "2000",
                             description = "timeout in milliseconds (default: ${DEFAULT-VALUE})")
-                    long timeoutMillis) {
+                    long timeoutMillis,
+            @Option(names = "--limit", paramLabel = "MS", hidden = true) @Nullable Long limitMillis,
+            @Option(
+                            names = "--node",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "send it only to the members on the node with this id")
+                    int node) {
         JsonObject answer = AdminClient.ask(
                 dataDir(),
                 new JsonObject()
                         .put("command", "group request")
                         .put("group", name)
                         .put("text", text)
-                        .put("timeoutMillis", timeoutMillis),
+                        .put("nodeId", node)
+                        .put("timeoutMillis", limitMillis == null ? timeoutMillis : limitMillis),
                 TIMEOUT);
-        out().println(answer.without("ok"));
+        out().println(answer);
         boolean all = Stream.of("failed", "left", "silent")
                 .allMatch(field -> answer.objects(field).isEmpty());
         return all && !answer.objects("answered").isEmpty() ? 0 : 1;

@@ -19,6 +19,7 @@ import org.quorate.examples.quickstart.QuickstartFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -73,6 +74,7 @@ public final class Main extends GlobalOptions implements Runnable {
             VqsimCommand.class,
             SimCommand.class,
             BenchCommand.class,
+            ApiverCommand.class,
             RehearseCommand.class);
 
     /** Exit code for these reasons of the agent. */
@@ -116,6 +118,7 @@ public final class Main extends GlobalOptions implements Runnable {
                 .toList();
         (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
         shortenHelp(line);
+        line.getSubcommands().values().forEach(Main::acceptVersion);
         return line.setUsageHelpAutoWidth(true)
                 .setExpandAtFiles(false) // an argument such as @data belongs to the command of 'lock'
                 .setOut(out)
@@ -127,6 +130,17 @@ public final class Main extends GlobalOptions implements Runnable {
     private static void shortenHelp(CommandLine command) {
         command.getCommandSpec().usageMessage().abbreviateSynopsis(true).sortOptions(false);
         command.getSubcommands().values().forEach(Main::shortenHelp);
+    }
+
+    /** Every command accepts {@code --version}, but only the help of {@code quorate} lists it. */
+    private static void acceptVersion(CommandLine command) {
+        command.getCommandSpec()
+                .versionProvider(new Version())
+                .addOption(OptionSpec.builder("-V", "--version")
+                        .versionHelp(true)
+                        .hidden(true)
+                        .build());
+        command.getSubcommands().values().forEach(Main::acceptVersion);
     }
 
     private static String nameOf(Class<?> command) {

@@ -1,12 +1,11 @@
 package org.quorate.examples.cli;
 
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
-import org.quorate.NodeSetup;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.ConfigJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,7 +17,7 @@ import picocli.CommandLine.Option;
             "Contacts no other node. The node can keep running."
         })
 final class UpdatecertsCommand extends QuorateCommand implements Callable<Integer> {
-    @Option(names = "--force", description = "renew the node's certificate even if it is valid; needs a running agent")
+    @Option(names = "--force", description = "renew the node's certificate even if it is valid")
     private boolean force;
 
     @Option(names = "--json", description = JSON)
@@ -27,16 +26,9 @@ final class UpdatecertsCommand extends QuorateCommand implements Callable<Intege
     @Override
     public Integer call() {
         Path dataDir = dataDir();
-        if (force || AdminClient.isServing(dataDir))
+        if (AdminClient.isServing(dataDir))
             return ask(new JsonObject().put("command", "updatecerts").put("force", force), TIMEOUT, json);
-        NodeSetup node = ClusterManager.builder().dataDir(dataDir).prepare();
-        Instant expires =
-                node.certificateExpires().orElseThrow(() -> new CliFailure(String.join("; ", node.warnings())));
-        print(
-                JsonObject.withSchema()
-                        .put("expires", expires)
-                        .put("text", "The certificate of this node is valid until " + expires + ".\n"),
-                json);
+        print(ConfigJson.certificates(ClusterManager.builder().dataDir(dataDir).updateCertificates(force)), json);
         return 0;
     }
 }

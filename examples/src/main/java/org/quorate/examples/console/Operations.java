@@ -159,7 +159,7 @@ final class Operations {
         if (!line.has("message")) return;
         List<JsonObject> steps = new ArrayList<>(operation.objects("steps"));
         if (steps.size() == MAX_STEPS) steps.remove(0);
-        steps.add(line.without("kind"));
+        steps.add(line.without("kind", "sentence"));
         operation.put("steps", steps);
         publish();
     }

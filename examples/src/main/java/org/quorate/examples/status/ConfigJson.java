@@ -2,6 +2,7 @@ package org.quorate.examples.status;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.CertificateReport;
 import org.quorate.ClusterConfig;
 import org.quorate.JoinInfo;
 import org.quorate.LinkConfig;
@@ -59,5 +60,16 @@ public final class ConfigJson {
                 .put("cluster", info.clusterName())
                 .put("links", links)
                 .put("totem", totem);
+    }
+
+    /** Returns the report of {@code updatecerts}, with the field {@code text}. */
+    public static JsonObject certificates(CertificateReport report) {
+        return JsonObject.withSchema()
+                .put("expires", report.expires())
+                .put("notAfter", report.expires())
+                .put("authorityMade", report.isNewAuthority())
+                .put("certificateMade", report.isNewCertificate())
+                .put("fingerprint", report.fingerprint())
+                .put("text", "The certificate of this node is valid until " + report.expires() + ".\n");
     }
 }

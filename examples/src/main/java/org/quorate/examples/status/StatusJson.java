@@ -1,7 +1,12 @@
 package org.quorate.examples.status;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -27,12 +32,24 @@ import org.quorate.spi.QuorumState;
 public final class StatusJson {
     private static final String DROP = "drop.";
 
+    /** The status also has these counters under their former names. */
+    private static final Map<String, String> FORMER_COUNTERS = Map.of(
+            "ring.backpressure",
+            "ring.brake",
+            "ring.backpressure-given-up",
+            "ring.brake-given-up",
+            "ring.backpressure-visits",
+            "ring.braked-visits");
+
     private StatusJson() {}
 
     /** Returns the complete status. */
     public static JsonObject status(ClusterStatus status) {
         JsonObject counters = new JsonObject();
-        new TreeMap<>(status.counters()).forEach(counters::put);
+        new TreeMap<>(status.counters()).forEach((name, count) -> {
+            counters.put(name, count);
+            if (FORMER_COUNTERS.containsKey(name)) counters.put(FORMER_COUNTERS.get(name), count);
+        });
         return JsonObject.withSchema()
                 .put("state", "MEMBER")
                 .put(
@@ -80,6 +97,7 @@ public final class StatusJson {
         return JsonObject.withSchema()
                 .put("state", state)
                 .put("why", why)
+                .put("name", hostName())
                 .putNull("cluster")
                 .putNull("date")
                 .putNull("nodeId")
@@ -229,6 +247,19 @@ public final class StatusJson {
                 .put("dataLinks", peer.carriers());
     }
 
+    /** Returns the default name of a node: the host name without its domain. Asks no name server on Linux. */
+    private static String hostName() {
+        Path kernel = Path.of("/proc/sys/kernel/hostname");
+        try {
+            String name = Files.exists(kernel)
+                    ? Files.readString(kernel)
+                    : InetAddress.getLocalHost().getHostName();
+            return name.strip().split("\\.", 2)[0];
+        } catch (IOException unknown) {
+            return "localhost";
+        }
+    }
+
     private static List<Integer> ids(List<Member> nodes) {
         return nodes.stream().map(node -> node.id().value()).toList();
     }
@@ -242,6 +273,12 @@ public final class StatusJson {
                 "restoreQuorum",
                 new JsonObject()
                         .put("votesNeeded", found.votesNeeded())
+                        .put(
+                                "candidates",
+                                ids(found.missing().stream()
+                                        .map(MissingNode::node)
+                                        .filter(node -> node.votes() > 0)
+                                        .toList()))
                         .put("advice", found.advice().get()));
     }
 

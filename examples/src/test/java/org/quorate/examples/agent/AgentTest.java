@@ -72,7 +72,8 @@ class AgentTest {
         assertThat(folder.resolve("agent.sock")).doesNotExist();
         List<String> lines = agent.printed().lines().toList();
         assertThat(lines.get(0))
-                .matches("\\{\"schema\":1,\"time\":\"[^\"]*\",\"node\":null,\"event\":\"start\",\"pid\":5}");
+                .matches(
+                        "\\{\"schema\":1,\"time\":\"[^\"]*\",\"node\":null,\"event\":\"start\",\"pid\":5,.*\"warnings\":\\[]}");
         assertThat(lines.get(1))
                 .contains("\"node\":1,\"event\":\"cluster\",\"cluster\":\"orchard\"", "\"nodes\":3", "\"secure\":true");
         assertThat(agent.printed()).contains("\"members\":[1],");

@@ -131,8 +131,9 @@ class CreateCommandTest {
                         .replace(ADDRESS, "127.0.0.1")); // finds the node by this
         assertThat(printed("updatecerts", "--data-dir", data.toString())).startsWith("The certificate of this node is");
         assertThat(printed("join-info", "--data-dir", data.toString())).isNotEqualTo(before);
-        assertThat(run("updatecerts", "--force", "--data-dir", data.toString())).isEqualTo(1);
-        assertThat(err.toString()).contains("no agent is running");
+        String repaired = printed("join-info", "--data-dir", data.toString());
+        assertThat(run("updatecerts", "--force", "--data-dir", data.toString())).isZero();
+        assertThat(printed("join-info", "--data-dir", data.toString())).isNotEqualTo(repaired);
     }
 
     @Test
