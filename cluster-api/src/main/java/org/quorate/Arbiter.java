@@ -19,6 +19,8 @@ import org.quorate.internal.Implementation;
  * String token = arbiter.createToken("orders", Duration.ofMinutes(15)).join();
  * }</pre>
  *
+ * <p>Only Quorate implements this interface.
+ *
  * @see ClusterAdmin#setQuorumDevice
  */
 public interface Arbiter extends AutoCloseable {

@@ -7,6 +7,8 @@ import java.util.Optional;
  * Receives the events of a node one at a time, in protocol order, on the callback executor. A new listener receives the
  * present view, decision and links first. Its methods may call any method of the API, but must not wait for futures of
  * their own node. Exceptions thrown by a listener are logged and otherwise ignored.
+ *
+ * <p>Applications implement this interface.
  */
 public interface ClusterListener {
     /**

@@ -4,7 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** A consistent snapshot of a node and its cluster, for people and monitoring. Immutable. */
+/**
+ * A consistent snapshot of a node and its cluster, for people and monitoring. Immutable.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 public interface ClusterStatus {
     /** Returns the wall-clock time of the snapshot. */
     Instant time();

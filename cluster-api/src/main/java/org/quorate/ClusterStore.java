@@ -35,6 +35,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p><b>Limits:</b> {@link Transaction#MAX_VALUE_BYTES} for a value, 16 MiB for all values, and 32,768 entries. The
  * store is kept in memory on all nodes.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface ClusterStore {
     /** The directory of the values that disappear with the node that wrote them. */

@@ -2,7 +2,11 @@ package org.quorate;
 
 import java.time.Duration;
 
-/** Learns when this node may act, and when other nodes have stopped; see {@link LockService#addFenceListener}. */
+/**
+ * Learns when this node may act, and when other nodes have stopped; see {@link LockService#addFenceListener}.
+ *
+ * <p>Applications implement this interface.
+ */
 public interface FenceListener {
     /** The node may act from now on. Alternates with {@link #onMustStop}, on a thread of this listener. */
     default void onMayAct() {}

@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A named group whose members all receive the same messages and membership changes in the same order. Compatible with
  * Corosync's closed process groups: C programs that use libcpg can be members, too. Thread-safe.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface Group extends AutoCloseable {
     /**

@@ -1,6 +1,10 @@
 package org.quorate;
 
-/** Receives a group's messages and changes one at a time, in the agreed order, on the callback executor. */
+/**
+ * Receives a group's messages and changes one at a time, in the agreed order, on the callback executor.
+ *
+ * <p>Applications implement this interface.
+ */
 @FunctionalInterface
 public interface GroupListener {
     /** Receives a message. */

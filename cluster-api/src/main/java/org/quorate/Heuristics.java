@@ -6,6 +6,8 @@ package org.quorate;
  * <pre>{@code
  * builder.heuristics(() -> database.isValid(2));
  * }</pre>
+ *
+ * <p>Applications implement this interface.
  */
 @FunctionalInterface
 public interface Heuristics {

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
  *     while (lease.isValid()) dispatch(jobs.take(), lease.fencingToken());
  * });
  * }</pre>
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface LeaderElection extends AutoCloseable {
     /** Returns the leader as this node knows it; see {@link LockService#holder}. */

@@ -1,6 +1,10 @@
 package org.quorate;
 
-/** The work of a leader; see {@link LeaderElection#campaign}. */
+/**
+ * The work of a leader; see {@link LeaderElection#campaign}.
+ *
+ * <p>Applications implement this interface.
+ */
 @FunctionalInterface
 public interface LeaderTask {
     /**

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
  * <p>Call {@link #isValid} before each effect, pass {@link #fencingToken} to resources that can check it, and call
  * {@link #verify} before what cannot be undone. Always {@link #close} a lease when its work has stopped, even if it has
  * expired.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface Lease extends AutoCloseable {
     /** Returns the name of the lock. */

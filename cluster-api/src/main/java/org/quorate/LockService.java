@@ -22,6 +22,8 @@ import java.util.function.Consumer;
  * 20,000 requests or 8 MiB of names and data in total; with {@link ClusterException.Code#CONFLICT} if a singleton has
  * the name; with {@link ClusterException.Code#CONFIGURATION_INVALID} if the lease time is too short for the options or
  * the watchdog is unusable; and with {@link ClusterException.Code#CLOSED} if the node stops.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface LockService {
     /**

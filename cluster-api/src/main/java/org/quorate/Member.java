@@ -7,6 +7,8 @@ import java.util.SortedMap;
 /**
  * A node of the cluster, present or missing, as it was when the object was created. Immutable. Two members are equal if
  * they have the same id.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface Member {
     /** Maximum size of a node's attributes: names and values in UTF-8, in bytes. */

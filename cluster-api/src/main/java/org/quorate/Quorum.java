@@ -10,6 +10,8 @@ import org.quorate.spi.QuorumState;
  * <pre>{@code
  * if (!node.isQuorate()) log.warn(node.quorum().explanation().text());
  * }</pre>
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface Quorum {
     /** Whether this node may act. */

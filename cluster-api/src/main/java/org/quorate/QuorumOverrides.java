@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
  * when the change is in force here. They fail with {@link ClusterException.Code#REFUSED} if the quorum provider rejects
  * the change, and with {@link ClusterException.Code#QUEUE_FULL} if 64 are pending. For permanent changes, use
  * {@link ClusterAdmin}. Thread-safe.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface QuorumOverrides {
     /**

@@ -1,6 +1,10 @@
 package org.quorate;
 
-/** The registration of a listener. Thread-safe. */
+/**
+ * The registration of a listener. Thread-safe.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
     /** Removes the listener. A call that has already begun still ends normally; no other follows. Idempotent. */

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
  *     System.out.println("no reply from " + all.timedOut());
  * });
  * }</pre>
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface RequestGroup extends AutoCloseable {
     /** Maximum size of a request or reply in bytes. */

@@ -3,6 +3,8 @@ package org.quorate;
 /**
  * Answers the requests of a {@link RequestGroup}. Runs on threads of its own, so it may block and use other futures of
  * its node.
+ *
+ * <p>Applications implement this interface.
  */
 @FunctionalInterface
 public interface RequestHandler {

@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
  * Operations on the singletons of the whole cluster, from any node. Nodes are given by name. Changes fail like those
  * of the {@link ClusterStore}, and with {@link ClusterException.Code#NOT_FOUND} for an unknown service or node.
  * Thread-safe.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface ServiceAdmin {
     /** Returns all services as this node knows them. */

@@ -3,7 +3,11 @@ package org.quorate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** This node's offer to run a service; see {@link ClusterManager#singleton}. Thread-safe. */
+/**
+ * This node's offer to run a service; see {@link ClusterManager#singleton}. Thread-safe.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 public interface SingletonService extends AutoCloseable {
     /** Returns where the service is placed, as this node knows it; see {@link LockService#holder}. */
     Optional<LeaseHolder> holder();

@@ -1,6 +1,10 @@
 package org.quorate;
 
-/** A service that runs on one node at a time; see {@link ClusterManager#singleton}. */
+/**
+ * A service that runs on one node at a time; see {@link ClusterManager#singleton}.
+ *
+ * <p>Applications implement this interface.
+ */
 @FunctionalInterface
 public interface SingletonTask {
     /**

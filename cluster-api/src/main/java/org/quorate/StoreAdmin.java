@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Operations on the replicas of the {@link ClusterStore} that an administrator decides on. Each one concerns the
  * replica of this node and completes when it is on disk. Thread-safe.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface StoreAdmin {
     /**

@@ -3,7 +3,11 @@ package org.quorate;
 import java.util.List;
 import java.util.Optional;
 
-/** What a {@link StoreListener} receives. Immutable. */
+/**
+ * What a {@link StoreListener} receives. Immutable.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 public interface StoreChange {
     /**
      * Whether this replaces everything that the listener has received before. {@link #differences} then contains all

@@ -3,7 +3,11 @@ package org.quorate;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A value or a directory in the {@link ClusterStore}, as it was in one version of the store. Immutable. */
+/**
+ * A value or a directory in the {@link ClusterStore}, as it was in one version of the store. Immutable.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 public interface StoreEntry {
     /** Returns the path, such as {@code limits/orders}. */
     String path();

@@ -2,6 +2,8 @@ package org.quorate;
 
 /**
  * Receives the changes of a part of the {@link ClusterStore}; see {@link ClusterStore#watch(String, StoreListener)}.
+ *
+ * <p>Applications implement this interface.
  */
 @FunctionalInterface
 public interface StoreListener {

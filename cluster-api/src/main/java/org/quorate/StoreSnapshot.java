@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 /**
  * One version of the {@link ClusterStore}. Everything that is read from it belongs together. Immutable, and cheap: a
  * snapshot shares all unchanged entries with the store.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface StoreSnapshot {
     /** Returns the version. It grows with each change and is the same on all nodes; 0 if there was no change yet. */

@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The state of the {@link ClusterStore} at one moment, as this node sees it. Immutable. */
+/**
+ * The state of the {@link ClusterStore} at one moment, as this node sees it. Immutable.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 public interface StoreStatus {
     /** Whether changes are possible now. If not, the entries that this node returns may be old. */
     boolean isWritable();

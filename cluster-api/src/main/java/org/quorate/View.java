@@ -6,6 +6,8 @@ import java.util.Optional;
 /**
  * One membership of the cluster. Views and messages share one order: a view is delivered between the messages that it
  * separates. Members that install the next view together have delivered the same messages in this one. Immutable.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface View {
     /** Returns the ring id, which is the same on all members. */

@@ -3,6 +3,8 @@ package org.quorate.engine;
 /**
  * Receives an engine's effects, in the order in which the host performs them.
  *
+ * <p>Plug-ins may implement this interface.
+ *
  * @param <E> the engine's type of effect
  */
 @FunctionalInterface

@@ -13,6 +13,8 @@ package org.quorate.engine;
  * alarm.setAt(engine.deadlineNanos()); // runs tick
  * }</pre>
  *
+ * <p>Plug-ins may implement this interface.
+ *
  * @param <I> the type of input
  * @param <E> the type of effect
  */

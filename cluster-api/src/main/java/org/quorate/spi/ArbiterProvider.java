@@ -5,7 +5,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.quorate.ArbiterStatus;
 
-/** Serves Corosync's quorum device protocol. Found by {@link java.util.ServiceLoader}; {@code cluster-quorum} has one. */
+/**
+ * Serves Corosync's quorum device protocol. Found by {@link java.util.ServiceLoader}; {@code cluster-quorum} has one.
+ *
+ * <p>Plug-ins may implement this interface.
+ */
 public interface ArbiterProvider {
     /**
      * Starts a server, and returns when it listens.

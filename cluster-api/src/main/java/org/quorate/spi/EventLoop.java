@@ -5,6 +5,8 @@ package org.quorate.spi;
  * its sockets on it.
  *
  * <p>{@link #execute} and {@link #inLoop} may be called by any thread, all other methods only on the event loop.
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface EventLoop {
     /** Returns monotonic nanoseconds since the event loop started. Never decreases. */

@@ -3,6 +3,8 @@ package org.quorate.spi;
 /**
  * A change of the key that encrypts packets, started by {@link TransportSession#beginKeyChange}. Both keys are accepted
  * until it is closed. Call the methods on the event loop.
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface KeyChange extends AutoCloseable {
     /**

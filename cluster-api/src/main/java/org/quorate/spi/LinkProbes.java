@@ -20,6 +20,8 @@ import java.util.TreeMap;
  * List<LinkProbes.Path> paths = probes.probes(window); // again later, until all are settled
  * probes.closeProbes(window);
  * }</pre>
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface LinkProbes {
     /** Stands for a node that has no id yet. */

@@ -7,6 +7,8 @@ import java.util.SortedMap;
 /**
  * Sends messages of up to 64 KiB between nodes, addressed by node id. Delivery is unreliable and unordered. Found by
  * {@link java.util.ServiceLoader} and selected by {@link #name}.
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface LinkTransport {
     /** Maximum size of a message in bytes. */

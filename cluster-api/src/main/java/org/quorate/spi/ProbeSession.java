@@ -5,6 +5,8 @@ import java.util.Map;
 /**
  * Sockets for probing links without a transport, for a host that is not a node yet. Call all methods except
  * {@link #loop} and {@link #close} on the event loop.
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface ProbeSession extends LinkProbes, AutoCloseable {
     /** Returns the event loop of this session. */

@@ -24,6 +24,8 @@ import org.quorate.engine.Engine;
  *     else if (input instanceof Input.Request request) out.add(new Effect.Refused(request, "not supported"));
  * }
  * }</pre>
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface QuorumEngine extends Engine<QuorumEngine.Input, QuorumEngine.Effect> {
     /**

@@ -6,7 +6,11 @@ import org.quorate.ClusterConfig;
 import org.quorate.Heuristics;
 import org.quorate.RingId;
 
-/** What a node offers to a quorum provider that consults something outside the ring, such as an arbiter. */
+/**
+ * What a node offers to a quorum provider that consults something outside the ring, such as an arbiter.
+ *
+ * <p>Only Quorate implements this interface.
+ */
 public interface QuorumHost {
     /** Returns the configuration in force. On the event loop. */
     ClusterConfig config();

@@ -9,6 +9,8 @@ import org.quorate.NodeConfig;
  *
  * <p>A provider creates an engine, which receives the views, can exchange ordered messages with its peers, and reports
  * its decision. If a rule needs only the members and the node list, use {@link #of}.
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface QuorumProvider {
     /** Returns the name for the configuration, such as {@code corosync_votequorum}. */

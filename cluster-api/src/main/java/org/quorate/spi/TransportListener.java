@@ -9,6 +9,8 @@ import org.quorate.NodeId;
 /**
  * Receives the events of a transport on its event loop. Must not block, because heartbeats wait meanwhile. An exception
  * stops the transport.
+ *
+ * <p>Only Quorate implements this interface.
  */
 public interface TransportListener {
     /**

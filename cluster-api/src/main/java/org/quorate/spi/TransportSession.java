@@ -25,6 +25,8 @@ import org.quorate.PeerStatus;
  * never blocks and never throws: messages that cannot be sent are counted and dropped. The session has read the message
  * when the call returns, and leaves the buffer's position and limit unchanged. Messages to this node are queued like
  * those of other nodes, and never delivered within the call.
+ *
+ * <p>Plug-ins may implement this interface.
  */
 public interface TransportSession extends AutoCloseable {
     /** Returns the event loop of this node. */
