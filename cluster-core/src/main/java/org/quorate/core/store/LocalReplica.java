@@ -188,14 +188,8 @@ final class LocalReplica {
         public void write(LogChange change, Runnable written) {
             Tree tree = data.tree();
             disk.run(storage -> {
-                try {
-                    storage.write(change, tree);
-                    group.loop().execute(written);
-                } catch (RuntimeException broken) { // not the disk's fault, so repeating it would not help
-                    group.loop().execute(() -> {
-                        throw broken;
-                    });
-                }
+                storage.write(change, tree);
+                group.loop().execute(written);
             });
         }
 

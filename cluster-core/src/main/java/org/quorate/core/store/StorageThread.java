@@ -1,6 +1,8 @@
 package org.quorate.core.store;
 
+import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -8,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.quorate.ClusterException;
 import org.quorate.NodeId;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.system.OwnThread;
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread {@code cluster-<node>-store}, which alone uses the storage of a running replica. Repeats a write that
- * fails, for example because the disk is full.
+ * fails, for example because the disk is full. A fault of the program is not repeated, but stops the node.
  */
 final class StorageThread implements AutoCloseable {
     private static final long CLOSE_MILLIS = 2000;
@@ -29,6 +32,7 @@ final class StorageThread implements AutoCloseable {
     private final NodeId node;
     private final ReplicaStorage storage;
     private final FlightLog flight;
+    private final Executor loop;
     private final ExecutorService thread;
     private final ServiceLoop attempts;
     private volatile boolean isClosed;
@@ -41,7 +45,9 @@ final class StorageThread implements AutoCloseable {
     private volatile long lastMicros; // this and the next one are changed by the thread
     private volatile long longestMicros;
 
-    StorageThread(NodeId node, ReplicaStorage storage, FlightLog flight) {
+    /** An exception that is thrown on {@code loop} stops the node. */
+    StorageThread(NodeId node, ReplicaStorage storage, FlightLog flight, Executor loop) {
+        this.loop = loop;
         this.node = node;
         this.storage = storage;
         this.flight = flight;
@@ -97,9 +103,15 @@ final class StorageThread implements AutoCloseable {
         try {
             work.run(storage);
             problem = "";
-        } catch (Exception failed) {
+        } catch (IOException | ClusterException failed) {
             problem = String.valueOf(failed.getMessage());
             throw failed;
+        } catch (RuntimeException broken) {
+            generation.incrementAndGet();
+            loop.execute(() -> {
+                throw broken;
+            });
+            return;
         }
         long nanos = System.nanoTime() - begin;
         if (nanos > SLOW_NANOS) flight.storeWritten(nanos);

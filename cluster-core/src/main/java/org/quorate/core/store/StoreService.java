@@ -57,7 +57,7 @@ public final class StoreService implements NodeStore {
         this.group = node.replicaGroup();
         this.storage = storage;
         flight = FlightLogs.open(self, reader -> {});
-        disk = new StorageThread(self, storage, flight);
+        disk = new StorageThread(self, storage, flight, group.loop()::execute);
         watches = new Watches(history, callbacks);
         requests = new StoreRequests(this::submit, callbacks, clock, this::problem);
         long session = UUID.randomUUID().getLeastSignificantBits(); // its variant bits are not 0

@@ -1,6 +1,7 @@
 package org.quorate.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
@@ -16,11 +17,12 @@ import org.quorate.core.runtime.jfr.FlightLog;
 @Timeout(60)
 class StorageThreadTest {
     private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
 
     @Test
     void repeatsWhatFailsBeforeAnythingElse() throws InterruptedException {
         AtomicInteger attempts = new AtomicInteger();
-        try (StorageThread thread = new StorageThread(NodeId.of(1), new HeapStorage(), FlightLog.SILENT)) {
+        try (StorageThread thread = new StorageThread(NodeId.of(1), new HeapStorage(), FlightLog.SILENT, loop::add)) {
             thread.run(storage -> {
                 if (attempts.incrementAndGet() < 4) throw new IOException("the disk of the test is full");
                 done.add("first");
@@ -33,8 +35,26 @@ class StorageThreadTest {
     }
 
     @Test
+    void aFaultOfTheProgramIsThrownOnTheLoopAndNotRepeated() throws InterruptedException {
+        RuntimeException broken = new IndexOutOfBoundsException("toIndex = 68");
+        try (StorageThread thread = new StorageThread(NodeId.of(1), new HeapStorage(), FlightLog.SILENT, loop::add)) {
+            thread.run(storage -> {
+                done.add("tried");
+                throw broken;
+            });
+
+            assertThatThrownBy(loop.take()::run).isSameAs(broken);
+            thread.run(storage -> done.add("next"));
+
+            assertThat(done.take()).isEqualTo("tried");
+            assertThat(done.take()).isEqualTo("next");
+            assertThat(thread.problem()).isEmpty();
+        }
+    }
+
+    @Test
     void aReplacementDropsWhatFails() throws InterruptedException {
-        try (StorageThread thread = new StorageThread(NodeId.of(1), new HeapStorage(), FlightLog.SILENT)) {
+        try (StorageThread thread = new StorageThread(NodeId.of(1), new HeapStorage(), FlightLog.SILENT, loop::add)) {
             thread.run(storage -> {
                 done.add("tried");
                 throw new IOException("the file of the test is gone");
@@ -56,7 +76,7 @@ class StorageThreadTest {
                 done.add("closed");
             }
         };
-        StorageThread thread = new StorageThread(NodeId.of(1), storage, FlightLog.SILENT);
+        StorageThread thread = new StorageThread(NodeId.of(1), storage, FlightLog.SILENT, loop::add);
         thread.run(open -> {
             done.add("begun");
             throw new IOException("the disk of the test is broken");
