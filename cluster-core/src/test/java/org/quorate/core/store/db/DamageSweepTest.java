@@ -58,12 +58,13 @@ class DamageSweepTest {
             for (int i = 0; i < DAMAGES_PER_HISTORY; i++) {
                 SortedMap<String, byte[]> damaged = new TreeMap<>(disks.get(0));
                 String name = List.copyOf(damaged.keySet()).get(random.nextInt(damaged.size()));
-                String damage = damage(damaged, name);
+                String damage = "";
+                while (damage.isEmpty()) damage = damage(damaged, name);
                 String result;
                 try {
                     result = restart(List.of(damaged, disks.get(1), disks.get(2)));
                     // only the pages and frames that SQLite does not use any more have no checksum
-                    if (result.startsWith("unnoticed") && !damage.isEmpty())
+                    if (result.startsWith("unnoticed"))
                         assertThat(isKilled
                                         && List.of("store.db", "store.db-wal").contains(name))
                                 .isTrue();
