@@ -22,9 +22,14 @@ import org.quorate.testing.TestCluster;
 class JvmSettingsTest {
     @Test
     void noMainCodeUsesTheDefaultLocaleOrProxy() throws Exception {
-        Pattern dependent = Pattern.compile(
-                "(String\\.format|\\.printf)\\(\\s*+(?!Locale\\.)|\\.formatted\\("
-                        + "|\\.to(Lower|Upper)Case\\(\\)|::to(Lower|Upper)Case|\\.getBytes\\(\\)|new Socket\\((?!Proxy\\.NO_PROXY)");
+        Pattern dependent = Pattern.compile(String.join(
+                "|",
+                "(String\\.format|\\.printf|\\b(out|err)\\.format|new Formatter)\\(\\s*+(?!Locale\\.)",
+                "\\.formatted\\(|::(formatted|printf)\\b|String::format\\b",
+                "\\.to(Lower|Upper)Case\\(\\)|::to(Lower|Upper)Case",
+                "ofPattern\\(\\s*\"[^\"]*(MMM|E|a)[^\"]*\"\\)|ofLocalized|import java\\.text\\.\\w*(Format|Collator)",
+                "\\.getBytes\\(\\)|Locale\\.getDefault|SSLContext\\.getDefault|SocketFactory\\.getDefault",
+                "new Socket\\((?!Proxy\\.NO_PROXY)|\\.openConnection\\(\\)|HttpClient\\.newHttpClient"));
         Path root = Path.of("").toAbsolutePath();
         if (!Files.exists(root.resolve("CHANGELOG.md")))
             root = root.resolve("..").toRealPath();
