@@ -6,9 +6,11 @@ import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -68,7 +70,10 @@ public final class ArbiterAuthority {
             trusted.load(null, null);
             trusted.setCertificateEntry("authority", certificate());
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(trusted);
+            PKIXBuilderParameters rules = new PKIXBuilderParameters(trusted, null);
+            rules.setRevocationEnabled(
+                    false); // this authority publishes no revocations, whatever the JVM is set to check
+            trust.init(new CertPathTrustManagerParameters(rules));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {server}, trust.getTrustManagers(), random);
             return context;

@@ -13,6 +13,7 @@ import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -23,6 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -101,7 +103,9 @@ final class Credentials {
         for (Certificate authority : authorities(directory, own))
             trusted.setCertificateEntry("ca-" + trusted.size(), authority);
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(trusted);
+        PKIXBuilderParameters rules = new PKIXBuilderParameters(trusted, null);
+        rules.setRevocationEnabled(false); // an arbiter publishes no revocations, whatever the JVM is set to check
+        trust.init(new CertPathTrustManagerParameters(rules));
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         return context;
