@@ -298,7 +298,7 @@ public interface ClusterManager extends AutoCloseable {
 
         /**
          * Sets the watchdog for {@link LockOptions.LastResort#WATCHDOG}. It is open only while such a lease is held.
-         * Default: {@code /run/watchdog-mux.sock} of Proxmox VE with 71 seconds if it exists, otherwise
+         * Default: {@code /run/watchdog-mux.sock} of Proxmox VE with 70 seconds if it exists, otherwise
          * {@code /dev/watchdog} with the timeout that Linux reports.
          *
          * @param device a Linux watchdog device, or a socket of watchdog-mux whose name ends in {@code .sock}

@@ -195,7 +195,9 @@ final class LocalLeases implements LocalLease.Owner {
         if (why == LeaseEnd.TAKEN_OVER) takenOver.increment();
         if (why != LeaseEnd.EXPIRED) return;
         expired.increment();
-        submit(new LeaseInput.Release(lease.asked.number(), ""));
+        // a release would tell the engine that the holder has stopped
+        if (lease.asked.options().lastResort() != LockOptions.LastResort.WATCHDOG)
+            submit(new LeaseInput.Release(lease.asked.number(), ""));
     }
 
     void count(Map<String, Long> counters) {

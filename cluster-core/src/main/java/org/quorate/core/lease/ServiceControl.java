@@ -79,18 +79,30 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
 
     @Override
     public CompletableFuture<Void> freeze(Duration time) {
-        LeaseCommand freeze = new LeaseCommand.Freeze(
-                LeaseSettings.checked("the freeze", time).toNanos());
-        return workers.request(() -> store.submit(freeze)
-                .thenCompose(begun -> queries.readWhen(
-                        LeaseReport::isFreezeInForce,
-                        ClusterStore.DEFAULT_TIMEOUT,
-                        engine -> engine.report().isFreezeInForce()))
+        long nanos = LeaseSettings.checked("the freeze", time).toNanos();
+        return workers.publish(queries.read(engine -> engine.report().longestLeaseNanos())
+                .thenCompose(longest -> longest < nanos ? freezeFor(nanos) : freezeFromAbove(longest + 1, nanos))
                 .thenAccept(isInForce -> {
                     if (!isInForce)
                         throw new ClusterException(
                                 Code.TIMEOUT, "some nodes do not use the longer lease yet; try again");
                 }));
+    }
+
+    /** Begins with a time that every session has to answer; see {@link LeaseReport#isFreezeInForce}. */
+    private CompletableFuture<Boolean> freezeFromAbove(long firstNanos, long nanos) {
+        return freezeFor(firstNanos)
+                .thenCompose(isInForce ->
+                        store.submit(new LeaseCommand.Freeze(nanos)).thenApply(done -> isInForce));
+    }
+
+    /** Completes with whether all present sessions have this lease time. */
+    private CompletableFuture<Boolean> freezeFor(long nanos) {
+        return store.submit(new LeaseCommand.Freeze(nanos))
+                .thenCompose(begun -> queries.readWhen(
+                        LeaseReport::isFreezeInForce,
+                        ClusterStore.DEFAULT_TIMEOUT,
+                        engine -> engine.report().isFreezeInForce()));
     }
 
     @Override

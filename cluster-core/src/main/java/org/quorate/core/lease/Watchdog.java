@@ -15,6 +15,7 @@ import org.quorate.NodeId;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.WatchdogDevice;
+import org.quorate.core.system.WatchdogDevice.Disarming;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,15 +25,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Watchdog {
     private static final long PERIOD_MILLIS = 250;
-    /**
-     * The multiplexer is written to once in each slot of the host's monotonic clock, and connected to in the first half
-     * of one. So all nodes leave it the same quiet seconds, whichever class loader or process they are in.
-     */
-    private static final long SLOT_NANOS = 5_000_000_000L;
-
+    private static final int MAGIC = 'V';
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
 
-    private record Armed(OutputStream stream, WatchdogDevice device, boolean canDisarm) {}
+    private record Armed(OutputStream stream, WatchdogDevice device, Disarming disarming) {}
 
     private final String threadName;
     private final Optional<WatchdogDevice> configured;
@@ -65,7 +61,7 @@ final class Watchdog {
             WatchdogDevice device = configured.isPresent() ? configured.get() : WatchdogDevice.find();
             Optional<String> problem = times.watchdogProblem(device.timeout());
             if (problem.isPresent()) throw new ClusterException(Code.CONFIGURATION_INVALID, problem.get());
-            if (!device.delayByClose().isZero()) askForReserve.accept(device.delayByClose());
+            askForReserve.accept(device.extraDelay());
             arm(lease, device);
         } catch (IOException unusable) {
             throw new ClusterException(
@@ -86,7 +82,7 @@ final class Watchdog {
 
     private synchronized void arm(LocalLease lease, WatchdogDevice device) throws IOException, InterruptedException {
         while (lease.remaining().compareTo(device.timeout()) < 0
-                || reserve.compareTo(device.delayByClose()) < 0
+                || reserve.compareTo(device.extraDelay()) < 0
                 || (armed == null && isQuietTime(device))) {
             if (!lease.isValid())
                 throw new ClusterException(Code.LEASE_LOST, lease + " has ended before the watchdog was armed");
@@ -95,15 +91,21 @@ final class Watchdog {
         if (armed != null && isBroken) throw new IOException("the last write has failed");
         if (armed == null) {
             isBroken = false;
-            boolean canDisarm = device.canDisarm();
+            Disarming disarming = device.disarming();
             OwnThread.newThread(threadName, this::feed).start(); // first: an open device must have its thread
-            armed = new Armed(device.open(), device, canDisarm);
+            armed = new Armed(device.open(), device, disarming);
+        } else if (guarded.isEmpty()) {
+            armed.stream.write(0); // takes back a magic byte
         }
         guarded.add(lease);
     }
 
+    /**
+     * The multiplexer is written to once in each slot of the host's monotonic clock, and connected to in the first half
+     * of one. So all nodes leave it the same quiet seconds, whichever class loader or process they are in.
+     */
     private static long slotNanos(WatchdogDevice device) {
-        return Math.max(1, Math.min(SLOT_NANOS, device.timeout().toNanos() / 2));
+        return device.multiplexerPeriod().toNanos();
     }
 
     private static boolean isQuietTime(WatchdogDevice device) {
@@ -113,14 +115,16 @@ final class Watchdog {
     @SuppressWarnings("ReferenceEquality") // each opening has its own thread
     private synchronized void feed() {
         Armed own = armed;
+        if (own == null) return;
+        long slotNanos = slotNanos(own.device);
         long fedSlot = Long.MIN_VALUE;
         try {
-            while (own != null && own == armed) {
-                long slot = Math.floorDiv(System.nanoTime(), slotNanos(own.device));
+            while (own == armed) {
+                long slot = Math.floorDiv(System.nanoTime(), slotNanos);
                 boolean isDue = !own.device.isMultiplexer() || slot != fedSlot;
                 if (isDue && guarded.stream().allMatch(each -> each.remaining().compareTo(own.device.timeout()) >= 0)) {
                     fedSlot = slot;
-                    own.stream.write(0);
+                    own.stream.write(guarded.isEmpty() ? MAGIC : 0);
                     fed.increment();
                 }
                 wait(PERIOD_MILLIS);
@@ -132,17 +136,26 @@ final class Watchdog {
         }
     }
 
+    /**
+     * A device that may have {@code nowayout} stays open, because closing it would then reset the host. It is fed with
+     * the magic byte, so that the end of the process disarms it if that is possible.
+     */
     private synchronized boolean disarmIfUnused() {
         guarded.removeIf(each -> each.closed.isDone());
-        if (armed == null || !armed.canDisarm || !guarded.isEmpty()) return false;
-        try (OutputStream stream = armed.stream) {
-            stream.write('V');
+        if (armed == null || !guarded.isEmpty()) return false;
+        boolean closes = armed.disarming == Disarming.POSSIBLE;
+        try {
+            try {
+                armed.stream.write(MAGIC);
+            } finally {
+                if (closes) armed.stream.close();
+            }
         } catch (IOException failed) {
             LOG.error("cannot disarm the watchdog, which may reset this host", failed);
         }
-        armed = null;
+        if (closes) armed = null;
         notifyAll();
-        return true;
+        return closes;
     }
 
     long fed() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
@@ -35,6 +36,7 @@ import org.quorate.Lease;
 import org.quorate.LeaseEnd;
 import org.quorate.LockOptions;
 import org.quorate.NodeId;
+import org.quorate.ServiceAdmin;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.system.WatchdogDevice;
 import org.quorate.testing.TestCluster;
@@ -232,22 +234,70 @@ class FenceTest {
         }
     }
 
-    /** The multiplexer feeds its device only after a whole second without an event on any of its sockets. */
     @Test
     void theMultiplexerGetsItsQuietSecondFromAllNodesTogether() throws Exception {
-        try (ServerSocketChannel mux = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
-                .bind(UnixDomainSocketAddress.of(directory.resolve("mux.sock")))) {
-            List<Watchdog> nodes = List.of(watchdog("mux.sock", WATCHDOG), watchdog("mux.sock", WATCHDOG));
-            for (Watchdog each : nodes) each.guard(lease, TIMES);
-            AtomicLong writes = new AtomicLong();
-            await("a quiet second on " + mux)
-                    .during(Duration.ofMillis(1500))
-                    .atMost(Duration.ofSeconds(10))
-                    .until(() -> {
-                        long now = nodes.stream().mapToLong(Watchdog::fed).sum();
-                        return writes.getAndSet(now) == now && now >= nodes.size();
-                    });
+        try (FakeMultiplexer mux = new FakeMultiplexer(directory.resolve("mux.sock"))) {
+            for (int node = 0; node < 3; node++) watchdog("mux.sock", WATCHDOG).guard(lease, TIMES);
+            await().forever().until(() -> mux.clients.get() == 3);
+            int before = mux.feeds.get();
+            await("the device of 10 s is fed").atMost(Duration.ofSeconds(10)).until(() -> mux.feeds.get() > before);
             lease.close();
+            await().forever().until(() -> mux.clients.get() == 0);
+            assertThat(mux.resetsHost).isFalse();
+        }
+    }
+
+    /** Closing would reset the host if the driver has nowayout; a last V disarms it at the end if it has not. */
+    @Test
+    void aDeviceThatMayHaveNoWayOutStaysOpenAndIsFedWithTheMagicByte() throws Exception {
+        Path pipe = directory.resolve("watchdog7");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        Files.createDirectories(directory.resolve("class/watchdog/watchdog7"));
+        Watchdog watchdog =
+                new Watchdog(NodeId.of(99), Optional.of(new WatchdogDevice(pipe, WATCHDOG, directory)), asked -> {});
+        watchdog.reserved(WATCHDOG);
+        FutureTask<InputStream> opened = new FutureTask<>(() -> new FileInputStream(pipe.toFile()));
+        lab.workers.execute(opened);
+        watchdog.guard(lease, TIMES);
+        try (InputStream device = opened.get()) {
+            lease.close();
+            int next;
+            do next = device.read();
+            while (next == 0);
+            assertThat(new int[] {next, device.read()}).containsOnly('V');
+
+            watchdog.guard(lab.grant(LockOptions.DEFAULT), TIMES);
+            byte[] written = new byte[device.available()];
+            assertThat(device.read(written)).isEqualTo(written.length);
+            assertThat(written).as("armed again before the holder starts").endsWith(0);
+        }
+    }
+
+    /** The session's lease time includes the watchdog's reserve, and must not be mistaken for that of the freeze. */
+    @Test
+    void aFreezeIsInForceOnlyWhenTheHolderOfAWatchdogUsesIt() throws Exception {
+        Path pipe = directory.resolve("watchdog");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        lab.workers.execute(new FutureTask<>(() -> Files.readString(pipe)));
+        Duration freeze = Duration.ofMinutes(80);
+        try (TestCluster cluster = TestCluster.start(
+                        3,
+                        (number, builder) ->
+                                builder.leaseTime(Duration.ofHours(1)).watchdog(pipe, WATCHDOG));
+                Lease guarded = cluster.node(1)
+                        .locks()
+                        .acquire("a", LockOptions.DEFAULT.lastResort(LockOptions.LastResort.WATCHDOG))
+                        .get()) {
+            for (int round = 0; round < 5; round++) {
+                ServiceAdmin services = cluster.node(1).services();
+                services.freeze(freeze).get();
+                assertThat(guarded.remaining()).isGreaterThan(freeze.minusMinutes(1));
+                assertThat(services.status().get().freeze()).contains(freeze);
+                services.thaw().get();
+                await().forever().until(() -> guarded.remaining().compareTo(Duration.ofHours(1)) <= 0);
+            }
         }
     }
 

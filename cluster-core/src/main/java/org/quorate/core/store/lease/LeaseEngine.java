@@ -63,6 +63,8 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     private long reserveNanos;
     /** At least {@link #reserveNanos}, which it becomes when a lease time that includes it is committed. */
     private long wantedReserveNanos;
+    /** When the reserve after the last expiry has passed; {@link #NEVER} if it has, or there was none. */
+    private long resetNanos = NEVER;
 
     private boolean isClosing;
 
@@ -207,13 +209,17 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     @Override
     public long deadlineNanos() {
         if (hasNews) return 0;
-        return Math.min(expiryNanos, mayAct() ? timers.deadlineNanos() : NEVER);
+        return Math.min(Math.min(expiryNanos, resetNanos), mayAct() ? timers.deadlineNanos() : NEVER);
     }
 
     @Override
     public void tick(long nowNanos, Effects<LeaseEffect> out) {
         hasNews = false;
         expire(nowNanos, out);
+        if (nowNanos >= resetNanos) {
+            resetNanos = NEVER;
+            claims.resetIsOverdue();
+        }
         Session own = table.records.session(id);
         boolean isRenewed = own != null && mayRenew(own) && renew(nowNanos, own, out);
         if (mayAct()) {
@@ -268,6 +274,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
 
     void expire(long nowNanos, Effects<LeaseEffect> out) {
         if (nowNanos < expiryNanos) return;
+        if (claims.holdsAny()) resetNanos = nowNanos + LeaseTimes.patienceNanos(reserveNanos);
         expiryNanos = NEVER;
         claims.lose(options -> true, LeaseEnd.EXPIRED, out);
     }

@@ -74,7 +74,19 @@ public final class LeaseReport {
         return service != null && service.target() != 0;
     }
 
-    /** Whether all present sessions have at least the lease time of the freeze. */
+    /** Returns the longest lease time of a present session; 0 if there is none. */
+    public long longestLeaseNanos() {
+        return records.sessions().stream()
+                .filter(Session::isPresent)
+                .mapToLong(Session::leaseNanos)
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Whether all present sessions have at least the lease time of the freeze. That proves that they use it only if the
+     * freeze is longer than each had before, because a session may leave part of its time unused for a watchdog.
+     */
     public boolean isFreezeInForce() {
         return records.sessions().stream()
                 .allMatch(each -> !each.isPresent()

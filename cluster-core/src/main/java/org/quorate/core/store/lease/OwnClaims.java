@@ -27,6 +27,9 @@ final class OwnClaims {
         boolean hasStarted;
         boolean mustMove;
         boolean hasEnded;
+        /** Whether its lease has expired, but its holder may run until the watchdog resets the host. */
+        boolean awaitsReset;
+
         boolean wasSent;
         boolean isUnderWay;
         String failure = "";
@@ -67,8 +70,12 @@ final class OwnClaims {
         return requests.isEmpty();
     }
 
+    boolean holdsAny() {
+        return requests.values().stream().anyMatch(Request::isHeld);
+    }
+
     boolean haveAllEnded() {
-        return requests.values().stream().allMatch(each -> each.hasEnded);
+        return requests.values().stream().allMatch(each -> each.hasEnded && !each.awaitsReset);
     }
 
     void add(LeaseInput.Acquire asked) {
@@ -86,10 +93,21 @@ final class OwnClaims {
 
     void release(long number, String failure, Effects<LeaseEffect> out) {
         Request request = requests.get(number);
+        if (request != null) stopWaitingForReset(request);
         if (request == null || request.hasEnded) return;
         request.failure = failure;
         end(request);
         if (!request.wasSent) forget(request, out);
+    }
+
+    /** The watchdog has had its time, so expired leases may be given back. */
+    void resetIsOverdue() {
+        requests.values().forEach(this::stopWaitingForReset);
+    }
+
+    private void stopWaitingForReset(Request request) {
+        if (request.awaitsReset) unchecked.add(request);
+        request.awaitsReset = false;
     }
 
     /** Ends the leases with such options. */
@@ -100,6 +118,8 @@ final class OwnClaims {
 
     private void lose(Request request, LeaseEnd why, Effects<LeaseEffect> out) {
         end(request);
+        request.awaitsReset =
+                why == LeaseEnd.EXPIRED && request.asked.options().lastResort() == LockOptions.LastResort.WATCHDOG;
         out.add(new LeaseEffect.Lost(request.number(), why));
     }
 
@@ -165,7 +185,7 @@ final class OwnClaims {
             if (request.hasEnded || request.refusal.isPresent()) forget(request, out);
             else submit(request, command(request, listedNodes), out);
         } else if (request.hasEnded) {
-            submit(request, new LeaseCommand.Release(claim.id(), request.failure), out);
+            if (!request.awaitsReset) submit(request, new LeaseCommand.Release(claim.id(), request.failure), out);
         } else if (claim.isHeld() && request.token == 0) {
             unrenewed.add(request);
         } else if (claim.isHeld() && claim.sinceMillis() == 0 && request.hasStarted) {

@@ -244,6 +244,8 @@ final class LeaseWorld implements SimulatedStores.Holders {
         private final LeaseDriver driver;
         private long untilNanos;
         private long lastNumber;
+        /** How much longer than its leases last the others wait, as the engine has confirmed. */
+        long reserveNanos;
 
         App(int node, ReplicaGroup group, LeaseDriver driver, Function<LeaseCommand, CompletableFuture<?>> operator) {
             this.node = node;
@@ -263,6 +265,11 @@ final class LeaseWorld implements SimulatedStores.Holders {
         /** Runs a task later, unless the process is paused or has ended. */
         void after(long nanos, Runnable task) {
             group.loop().newAlarm(task).setAt(group.loop().nowNanos() + nanos);
+        }
+
+        /** Asks for time that a watchdog needs after the end of the leases. */
+        void reserve(long nanos) {
+            submit(new LeaseInput.Reserve(nanos));
         }
 
         Request acquire(String name, LockOptions options) {
@@ -303,6 +310,7 @@ final class LeaseWorld implements SimulatedStores.Holders {
             else if (effect instanceof LeaseEffect.Lost lost) lose(requests.get(lost.number()), lost.why());
             else if (effect instanceof LeaseEffect.MustMove move)
                 requests.get(move.number()).onStop.run();
+            else if (effect instanceof LeaseEffect.Reserved reserved) reserveNanos = reserved.nanos();
             else if (effect instanceof LeaseEffect.Refused why) requests.get(why.number()).refusal = why.message();
             else if (effect instanceof LeaseEffect.Gone gone)
                 check(!held.contains(requests.remove(gone.number())), "L4: the end of a lease was not reported");
