@@ -34,7 +34,8 @@ import java.util.concurrent.CompletableFuture;
  * show which services are running, and where.
  *
  * <p><b>Limits:</b> {@link Transaction#MAX_VALUE_BYTES} for a value, 16 MiB for all values, and 32,768 entries. The
- * store is kept in memory on all nodes.
+ * store is kept in memory on all nodes. A full store still accepts deletions. A change or a read counts as waiting until
+ * its future completes, so also while a listener blocks.
  *
  * <p>Only Quorate implements this interface.
  */

@@ -10,6 +10,7 @@ import org.quorate.core.store.lease.LeaseCommand;
 import org.quorate.core.store.lease.LeaseInput;
 import org.quorate.core.store.lease.LeaseTable;
 import org.quorate.core.store.replica.LogEntry;
+import org.quorate.core.store.replica.Rules;
 import org.quorate.core.store.replica.StateMachine;
 import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.store.tree.Tree;
@@ -18,6 +19,7 @@ import org.quorate.core.store.tree.TreeCommandCodec;
 import org.quorate.core.store.tree.TreeEdit;
 import org.quorate.core.store.tree.TreeReader;
 import org.quorate.core.store.tree.TreeWriter;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * The tree of a replica: applies the log, and adds each version to the history, where readers and watches find it.
@@ -29,7 +31,10 @@ final class ReplicatedTree implements StateMachine {
     private final StoreRequests requests;
     private final LeaseDriver leases;
     private LeaseTable table;
+    /** Invariant: each change raises its version. */
     private Tree tree;
+
+    private int rules = Rules.FIRST;
     private boolean isVisible;
 
     /**
@@ -84,8 +89,15 @@ final class ReplicatedTree implements StateMachine {
         }
     }
 
+    @Override
+    public void useRules(int newRules) {
+        rules = newRules;
+    }
+
     private void changeLeases(long position, LogEntry.Request request, LeaseCommand command, long ticket) {
-        Optional<Outcome.Refused> refusal = table.apply(position, request.timeMillis(), command);
+        Optional<Outcome.Refused> refusal = rules == Rules.FIRST
+                ? table.apply(position, request.timeMillis(), command)
+                : table.applyBounded(position, request.timeMillis(), command, tree);
         storeLeases(request.timeMillis(), request.writer().value());
         if (leases.decided(ticket, refusal)) return;
         refusal.ifPresentOrElse(why -> requests.refused(ticket, why), () -> requests.done(ticket, tree));
@@ -115,9 +127,12 @@ final class ReplicatedTree implements StateMachine {
     }
 
     private void replace(Tree next) {
+        if (next.version() <= tree.version())
+            throw new BrokenInvariantException(
+                    "a change takes the store from version " + tree.version() + " to " + next.version());
         tree = next;
         if (!isVisible) return;
-        history.add(tree);
+        history.add(tree, table.heapBytes());
         requests.changed(tree);
         watches.changed();
     }
@@ -126,8 +141,10 @@ final class ReplicatedTree implements StateMachine {
         Optional<TreeCommand> command = TreeCommandCodec.decode(request.command());
         if (command.isEmpty())
             return new Outcome.Refused(Code.INCOMPATIBLE, "", "this release cannot read the change; update all nodes");
-        return TreeEdit.apply(
-                tree, command.get(), request.timeMillis(), request.writer().value());
+        int writer = request.writer().value();
+        return rules == Rules.FIRST
+                ? TreeEdit.apply(tree, command.get(), request.timeMillis(), writer)
+                : TreeEdit.applyBounded(tree, command.get(), request.timeMillis(), writer, table.heapBytes());
     }
 
     @Override
@@ -142,7 +159,8 @@ final class ReplicatedTree implements StateMachine {
 
     @Override
     public Restoration restore() {
-        TreeReader reader = new TreeReader();
+        if (isVisible) history.shorten(); // makes room for the second tree
+        TreeReader reader = new TreeReader(history.newest());
         return new Restoration() {
             @Override
             public void add(byte[] piece) {

@@ -15,6 +15,8 @@ final class TreeHistory {
     static final int MAX_VERSIONS = 10_000;
     /** Maximum heap that the later versions add to the oldest one. */
     static final long MAX_BYTES = 8 << 20;
+    /** A large store leaves them less: the rest of so much heap, but at least an eighth of the maximum. */
+    static final long SHARED_BYTES = 26 << 20;
 
     /**
      * A tree and its place in the history.
@@ -54,14 +56,15 @@ final class TreeHistory {
         return newest;
     }
 
-    /** Adds the tree that was made from the newest one. */
-    void add(Tree next) {
+    /** Adds the tree that was made from the newest one. Its table of the locks needs {@code leaseBytes} of heap. */
+    void add(Tree next, long leaseBytes) {
+        long room = Math.min(maxBytes, Math.max(maxBytes / 8, SHARED_BYTES - next.heapBytes() - leaseBytes));
         lock.lock();
         try {
             if (newest.number - oldest + 1 == versions.length) removeOldest();
             append(newest.number + 1, next);
             bytes += next.addedBytes();
-            while (bytes > maxBytes) removeOldest();
+            while (bytes > room) removeOldest();
         } finally {
             lock.unlock();
         }

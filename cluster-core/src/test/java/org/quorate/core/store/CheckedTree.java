@@ -14,6 +14,11 @@ record CheckedTree(ReplicatedTree data, StoreTruth truth) implements StateMachin
     }
 
     @Override
+    public void useRules(int rules) {
+        data.useRules(rules);
+    }
+
+    @Override
     public void left(Set<NodeId> nodes) {
         data.left(nodes);
     }

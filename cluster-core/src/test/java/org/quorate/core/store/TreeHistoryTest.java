@@ -28,7 +28,7 @@ class TreeHistoryTest {
 
     private void commit(Transaction transaction) {
         if (TreeEdit.apply(history.newest(), TreeCommand.of(transaction), 0, 1) instanceof Outcome.Applied applied)
-            history.add(applied.tree());
+            history.add(applied.tree(), 0);
     }
 
     private void fill(String directory, int entries, int bytes) {
@@ -61,7 +61,7 @@ class TreeHistoryTest {
         for (int i = 0; i < 20; i++) {
             fill("ephemeral/", 3, 50_000);
             if (i % 2 == 0) commit(Transaction.begin().delete("ephemeral"));
-            else history.add(TreeEdit.withoutEphemeral(history.newest(), Set.of(NodeId.of(1))));
+            else history.add(TreeEdit.withoutEphemeral(history.newest(), Set.of(NodeId.of(1))), 0);
             assertThat(weigh(history, objects())).isLessThan(151_000 + MAX_BYTES + 50_000);
         }
     }

@@ -35,7 +35,7 @@ class WatchesTest {
 
     private void commit(Transaction transaction) {
         Outcome outcome = TreeEdit.apply(history.newest(), TreeCommand.of(transaction), 0, 1);
-        history.add(((Outcome.Applied) outcome).tree());
+        history.add(((Outcome.Applied) outcome).tree(), 0);
         watches.changed();
     }
 

@@ -73,14 +73,19 @@ public final class LeaseCodec {
 
     /** Decodes a command; empty if it is malformed, newer, or a command of the tree. */
     public static Optional<LeaseCommand> decode(byte[] bytes) {
-        return decode(bytes, Reader::command);
+        return decode(bytes, LockOptions.MAX_DATA_BYTES, Reader::command);
     }
 
+    /** Decodes a stored record. Its texts can be longer than in the command, whose invalid UTF-8 was replaced. */
     static <T> Optional<T> decode(byte[] bytes, Function<Reader, T> record) {
+        return decode(bytes, 0xFFFF, record);
+    }
+
+    private static <T> Optional<T> decode(byte[] bytes, int maxLength, Function<Reader, T> record) {
         if (bytes.length == 0 || bytes[0] != FORMAT) return Optional.empty();
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(1);
         try {
-            T value = record.apply(new Reader(in));
+            T value = record.apply(new Reader(in, maxLength));
             return in.hasRemaining() ? Optional.empty() : Optional.of(value);
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             return Optional.empty();
@@ -188,7 +193,7 @@ public final class LeaseCodec {
         }
     }
 
-    record Reader(ByteBuffer in) {
+    record Reader(ByteBuffer in, int maxLength) {
         private LeaseCommand command() {
             byte kind = in.get();
             return switch (kind) {
@@ -284,7 +289,7 @@ public final class LeaseCodec {
 
         private int length() {
             int length = Short.toUnsignedInt(in.getShort());
-            if (length > LockOptions.MAX_DATA_BYTES) throw new IllegalArgumentException("length " + length);
+            if (length > maxLength) throw new IllegalArgumentException("length " + length);
             return length;
         }
     }

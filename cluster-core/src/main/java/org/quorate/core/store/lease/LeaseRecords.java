@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.LeaseHolder;
+import org.quorate.SingletonOptions;
 import org.quorate.StoreEntry;
 import org.quorate.core.store.lease.LeaseCodec.Reader;
 import org.quorate.core.store.lease.LeaseCodec.Writer;
+import org.quorate.core.store.replica.ViewId;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * The sessions, claims and services, with indexes. Each record is also an entry of the tree below {@link Tree#LEASES},
@@ -33,14 +36,29 @@ final class LeaseRecords {
     private static final String WAITING = Tree.LEASES + "/waiting";
     private static final String SERVICES = Tree.LEASES + "/services";
 
+    // the heap of a record with its indexes, and of a string without its characters; a part of the log's rules
+    private static final int RECORD_BYTES = 256;
+    private static final int TEXT_BYTES = 48;
+
+    /** Invariant: no command lowers the last epoch of a session. */
     private final SortedMap<Long, Session> sessions = new TreeMap<>();
+
     private final SortedMap<Claim.Id, Claim> claims = new TreeMap<>();
+    /** Invariant: a lock has at most one claim that is held. */
     private final SortedMap<String, Claim> holders = new TreeMap<>();
+
     private final Map<String, SortedMap<Long, Claim>> queues = new HashMap<>();
     private final SortedMap<String, Service> services = new TreeMap<>();
     private Controls controls = Controls.NONE;
+    /**
+     * Invariant: each grant has a higher token than all before it. Only under the first rules of the log can a wrong
+     * clock use up the tokens, which then follow the clocks.
+     */
     private long lastToken;
+    /** Invariant: neither this nor {@link #heapBytes} is negative. */
     private long bytes;
+
+    private long heapBytes;
     private LeaseChange change = new LeaseChange();
 
     /** Reads the records of a tree. */
@@ -78,6 +96,11 @@ final class LeaseRecords {
     /** Returns the size of all names, data and placement options. */
     long bytes() {
         return bytes;
+    }
+
+    /** See {@link LeaseTable#heapBytes}. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     Collection<Session> sessions() {
@@ -143,12 +166,26 @@ final class LeaseRecords {
     }
 
     void put(Session session) {
-        sessions.put(session.id(), session);
+        Session old = sessions.get(session.id());
+        if (old != null && session.lastEpoch().compareTo(old.lastEpoch()) < 0)
+            throw new BrokenInvariantException("the last epoch of a session falls from " + old + " to " + session);
+        store(session);
+    }
+
+    /** A session is a member of the log's newest epoch. That also corrects one that has named an epoch of the future. */
+    void enter(Session session, ViewId epoch) {
+        store(session.seenIn(epoch, true));
+    }
+
+    private void store(Session session) {
+        Session old = sessions.put(session.id(), session);
+        count(0, heapBytes(session) - (old == null ? 0 : heapBytes(old)));
         write(path(session), new Writer().session(session));
     }
 
     void remove(Session session) {
         sessions.remove(session.id());
+        count(0, -heapBytes(session));
         change.fenced().add(session.member().node());
         delete(path(session));
     }
@@ -156,13 +193,14 @@ final class LeaseRecords {
     void put(Service service) {
         Service old = services.put(service.name(), service);
         if (service.equals(old)) return;
-        bytes += size(service) - (old == null ? 0 : size(old));
+        count(size(service), heapBytes(service));
+        if (old != null) count(-size(old), -heapBytes(old));
         write(path(service), new Writer().service(service));
     }
 
     void remove(Service service) {
         services.remove(service.name());
-        bytes -= size(service);
+        count(-size(service), -heapBytes(service));
         delete(path(service));
     }
 
@@ -170,11 +208,23 @@ final class LeaseRecords {
         return new Writer().service(service).bytes().length;
     }
 
+    /** Makes a waiting claim the holder of its lock. */
+    void grant(Claim claim, long token, long sinceMillis) {
+        if (token <= lastToken && lastToken != Long.MAX_VALUE)
+            throw new BrokenInvariantException(
+                    "the fencing token " + token + " of \"" + claim.name() + "\" is not above " + lastToken);
+        put(claim.held(token, sinceMillis));
+    }
+
     void put(Claim claim) {
+        Claim holder = holders.get(claim.name());
+        if (claim.isHeld() && holder != null && !holder.id().equals(claim.id()))
+            throw new BrokenInvariantException("\"" + claim.name() + "\" has two holders, with the fencing tokens "
+                    + holder.token() + " and " + claim.token());
         Claim old = claims.get(claim.id());
         if (old != null) remove(old);
         claims.put(claim.id(), claim);
-        bytes += claim.terms().bytes();
+        count(claim.terms().bytes(), heapBytes(claim));
         change.claims().add(claim.id());
         write(path(claim), new Writer().claim(claim));
         if (!claim.isHeld()) {
@@ -189,7 +239,7 @@ final class LeaseRecords {
 
     void remove(Claim claim) {
         claims.remove(claim.id());
-        bytes -= claim.terms().bytes();
+        count(-claim.terms().bytes(), -heapBytes(claim));
         change.claims().add(claim.id());
         delete(path(claim));
         if (claim.isHeld()) {
@@ -200,6 +250,37 @@ final class LeaseRecords {
         SortedMap<Long, Claim> queue = requireNonNull(queues.get(claim.name()));
         queue.remove(claim.position());
         if (queue.isEmpty()) queues.remove(claim.name());
+    }
+
+    private void count(long moreBytes, long moreHeap) {
+        bytes += moreBytes;
+        heapBytes += moreHeap;
+        if (bytes < 0 || heapBytes < 0)
+            throw new BrokenInvariantException("the locks count " + bytes + " bytes, and " + heapBytes + " of heap");
+    }
+
+    private static long heapBytes(Session session) {
+        return RECORD_BYTES + heapBytes(session.nodeName());
+    }
+
+    private static long heapBytes(Claim claim) {
+        return RECORD_BYTES + heapBytes(claim.name()) + heapBytes(claim.terms().data());
+    }
+
+    private static long heapBytes(Service service) {
+        SingletonOptions.Placement placement = service.placement();
+        long bytes = RECORD_BYTES + heapBytes(service.name());
+        for (List<String> group : placement.preferred()) for (String node : group) bytes += heapBytes(node);
+        for (String other : placement.apartFrom()) bytes += heapBytes(other);
+        for (String other : placement.togetherWith()) bytes += heapBytes(other);
+        for (Service.Failure each : service.failures().values()) bytes += RECORD_BYTES + heapBytes(each.message());
+        return bytes;
+    }
+
+    /** One character outside Latin-1 doubles the size of a string. */
+    private static long heapBytes(String text) {
+        for (int i = 0; i < text.length(); i++) if (text.charAt(i) > 0xFF) return TEXT_BYTES + 2L * text.length();
+        return TEXT_BYTES + (long) text.length();
     }
 
     private void write(String path, Writer value) {

@@ -63,7 +63,7 @@ public class LeaseTable {
         if (records.sessions().isEmpty()) return;
         for (Session each : List.copyOf(records.sessions())) {
             if (members.contains(each.member())) {
-                records.put(each.seenIn(epoch, true));
+                records.enter(each, epoch);
             } else if (each.isPresent()) {
                 records.put(each.seenIn(each.lastEpoch(), false));
                 for (Claim claim : records.claimsOf(each.id()))
@@ -74,7 +74,7 @@ public class LeaseTable {
     }
 
     /**
-     * Applies a command. Returns why nothing has changed, or empty.
+     * Applies a command by the first rules of the log. Returns why nothing has changed, or empty.
      *
      * @param timeMillis the wall clock of its sender
      */
@@ -86,6 +86,18 @@ public class LeaseTable {
                 || command instanceof LeaseCommand.Started;
         if (refused == null) settle(timeMillis, !isOfOneLock);
         return Optional.ofNullable(refused);
+    }
+
+    /** Same, by the second rules, which add the {@link LeaseLimits}. {@code tree} contains this table. */
+    public Optional<Refused> applyBounded(long position, long timeMillis, LeaseCommand command, Tree tree) {
+        LeaseLimits limits = new LeaseLimits(records, tree);
+        return limits.refusal(command)
+                .or(() -> apply(position, LeaseLimits.plausible(timeMillis), limits.shortened(command)));
+    }
+
+    /** Returns about how much heap the table needs besides its entries in the tree. The same on all replicas. */
+    public long heapBytes() {
+        return records.heapBytes();
     }
 
     private @Nullable Refused perform(long position, long timeMillis, LeaseCommand command) {
@@ -189,7 +201,7 @@ public class LeaseTable {
     }
 
     private void grant(Claim claim, long sinceMillis) {
-        records.put(claim.held(nextToken(claim.askedMillis() * 1000), sinceMillis));
+        records.grant(claim, nextToken(claim.askedMillis() * 1000), sinceMillis);
     }
 
     /** The clock keeps the tokens growing when the counter is lost with the store. */

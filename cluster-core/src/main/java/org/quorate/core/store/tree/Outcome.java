@@ -10,7 +10,7 @@ public sealed interface Outcome {
     /**
      * Nothing was changed.
      *
-     * @param code {@link Code#CONFLICT}, {@link Code#NOT_FOUND} or {@link Code#STORE_FULL}
+     * @param code {@link Code#CONFLICT}, {@link Code#NOT_FOUND}, {@link Code#REFUSED} or {@link Code#STORE_FULL}
      * @param path the entry that prevents the change; empty for the whole store
      * @param message for the caller; with both versions if the entry has another one than required
      */

@@ -14,7 +14,7 @@ import org.quorate.engine.BrokenInvariantException;
 /** One version of the store. Immutable; shares all unchanged entries with the version before it. */
 public final class Tree implements StoreSnapshot {
     /** A new store. */
-    public static final Tree EMPTY = new Tree(Inode.ROOT, 0, 0, Digest.ZERO, TreeLimits.DEFAULT, 0);
+    public static final Tree EMPTY = new Tree(Inode.ROOT, 0, 0, 0, Digest.ZERO, TreeLimits.DEFAULT, 0);
 
     /** The directory of the sessions, locks and services. */
     public static final String LEASES = ClusterStore.CLUSTER + "/leases";
@@ -22,24 +22,29 @@ public final class Tree implements StoreSnapshot {
     /** The directory with an entry for each lock that is held. */
     public static final String HELD = LEASES + "/held";
 
-    private static final int OBJECT_BYTES = 96; // with its digest
+    private static final int OBJECT_BYTES = 104; // with its digest
+
+    /** An entry without its name and its value, and its share of the trie. A part of the log's rules. */
+    static final int ENTRY_BYTES = 176;
 
     private final Inode root;
-    /** Invariant: neither count is negative, and there are no bytes without entries. */
+    /** Invariant: no count is negative, and there are no bytes without entries. */
     private final int entries;
 
     private final long bytes;
+    private final long nameBytes;
     private final Digest digest;
     private final TreeLimits limits;
     private final long addedBytes;
 
-    Tree(Inode root, int entries, long bytes, Digest digest, TreeLimits limits, long addedBytes) {
-        if (entries < 0 || bytes < 0 || (entries == 0 && bytes > 0))
-            throw new BrokenInvariantException(
-                    "version " + root.version + " of the store counts " + entries + " entries and " + bytes + " bytes");
+    Tree(Inode root, int entries, long bytes, long nameBytes, Digest digest, TreeLimits limits, long addedBytes) {
+        if (entries < 0 || bytes < 0 || nameBytes < 0 || (entries == 0 && bytes + nameBytes > 0))
+            throw new BrokenInvariantException("version " + root.version + " of the store counts " + entries
+                    + " entries, " + bytes + " bytes of values and " + nameBytes + " of names");
         this.root = root;
         this.entries = entries;
         this.bytes = bytes;
+        this.nameBytes = nameBytes;
         this.digest = digest;
         this.limits = limits;
         this.addedBytes = OBJECT_BYTES + addedBytes;
@@ -133,6 +138,15 @@ public final class Tree implements StoreSnapshot {
     /** Returns the size of all values. */
     public long bytes() {
         return bytes;
+    }
+
+    long nameBytes() {
+        return nameBytes;
+    }
+
+    /** Returns about how much heap this version needs. The number is the same on all replicas. */
+    public long heapBytes() {
+        return bytes + nameBytes + (long) ENTRY_BYTES * entries;
     }
 
     /** Returns the digest of all entries without the root. It is equal on replicas with equal entries. */

@@ -12,9 +12,11 @@ public final class TreeBuilder {
     /** The entries of {@link #first} that were moved, by id. */
     private final Map<Long, Inode> moved = new HashMap<>();
 
+    private Inode known = Inode.ROOT;
     private Inode root;
     private int entries;
     private long bytes;
+    private long nameBytes;
     private Digest digest;
 
     /** Begins with the entries of {@code tree}. */
@@ -23,7 +25,15 @@ public final class TreeBuilder {
         root = first;
         entries = tree.entries();
         bytes = tree.bytes();
+        nameBytes = tree.nameBytes();
         digest = tree.digest();
+    }
+
+    /** Begins without entries. Files that are {@link #add}ed as they are in {@code known} need no further heap. */
+    public static TreeBuilder sharingWith(Tree known) {
+        TreeBuilder builder = new TreeBuilder(Tree.EMPTY);
+        builder.known = known.root().inode();
+        return builder;
     }
 
     /**
@@ -37,14 +47,16 @@ public final class TreeBuilder {
         Inode directory = slash < 0 ? root : find(path.substring(0, slash));
         if (directory == null || !directory.isDirectory() || !StorePath.isValid(path) || find(path) != null)
             return false;
-        put(path, Inode.of(path, id, directory.id, version, writer, seconds, value));
+        Inode entry = Inode.of(path, id, directory.id, version, writer, seconds, value);
+        Inode same = value == null ? null : known.find(path);
+        put(path, same != null && same.digest.equals(entry.digest) ? same : entry);
         return true;
     }
 
     /** Returns the finished tree. */
     public Tree build(long version, int writer, int seconds, TreeLimits limits) {
         Inode finished = root.asRoot(version, writer, seconds);
-        return new Tree(finished, entries, bytes, digest, limits, finished.addedBytes(first, moved));
+        return new Tree(finished, entries, bytes, nameBytes, digest, limits, finished.addedBytes(first, moved));
     }
 
     int entries() {
@@ -53,6 +65,11 @@ public final class TreeBuilder {
 
     long bytes() {
         return bytes;
+    }
+
+    /** See {@link Tree#heapBytes}. */
+    long heapBytes() {
+        return bytes + nameBytes + (long) Tree.ENTRY_BYTES * entries;
     }
 
     @Nullable
@@ -99,6 +116,7 @@ public final class TreeBuilder {
     private void count(Inode entry, boolean isAdded) {
         entries += isAdded ? 1 : -1;
         bytes += isAdded ? entry.size() : -entry.size();
+        nameBytes += isAdded ? entry.name.length : -entry.name.length;
         digest = isAdded ? digest.plus(entry.digest) : digest.minus(entry.digest);
     }
 

@@ -11,7 +11,11 @@ import org.quorate.internal.StorePath;
  * {@link IllegalArgumentException} for invalid paths and values above the limits of {@link Transaction}.
  */
 public record TreeCommand(List<Condition> conditions, List<Operation> operations) {
-    private static final String TEMPORARY = ClusterStore.EPHEMERAL + "/" + ClusterStore.CLUSTER + "/";
+    /** The directory of the cluster's own ephemeral values. */
+    static final String TEMPORARY = ClusterStore.EPHEMERAL + "/" + ClusterStore.CLUSTER;
+
+    private static final String BELOW_TEMPORARY = TEMPORARY + "/";
+    private static final String BELOW_LEASES = Tree.LEASES + "/";
 
     /** Takes copies. */
     public TreeCommand {
@@ -43,6 +47,29 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
         return operations.stream().anyMatch(TreeCommand::concernsCluster);
     }
 
+    /** Whether the command changes nothing outside {@link ClusterStore#CLUSTER}. */
+    boolean concernsOnlyCluster() {
+        return operations.stream()
+                .allMatch(each -> each instanceof Move move
+                        ? isOfCluster(move.from()) && isOfCluster(move.to())
+                        : concernsCluster(each));
+    }
+
+    /** Whether the command would change {@link Tree#LEASES}, or the directory that contains it. */
+    boolean concernsLeases() {
+        for (Operation each : operations) {
+            if (each instanceof Put put && isOfLeases(put.path())) return true;
+            if (each instanceof CreateDirectory create && isOfLeases(create.path())) return true;
+            if (each instanceof Delete delete && isOfLeases(delete.path())) return true;
+            if (each instanceof Move move && (isOfLeases(move.from()) || isOfLeases(move.to()))) return true;
+        }
+        return false;
+    }
+
+    private static boolean isOfLeases(String path) {
+        return path.equals(ClusterStore.CLUSTER) || path.equals(Tree.LEASES) || path.startsWith(BELOW_LEASES);
+    }
+
     private static boolean concernsCluster(Operation operation) {
         if (operation instanceof Put put) return isOfCluster(put.path());
         if (operation instanceof CreateDirectory create) return isOfCluster(create.path());
@@ -51,7 +78,7 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
     }
 
     private static boolean isOfCluster(String path) {
-        return (path + "/").startsWith(ClusterStore.CLUSTER + "/") || path.startsWith(TEMPORARY);
+        return (path + "/").startsWith(ClusterStore.CLUSTER + "/") || path.startsWith(BELOW_TEMPORARY);
     }
 
     /**

@@ -29,6 +29,10 @@ import org.quorate.internal.StorePath;
  */
 public final class TreeEdit {
     private static final long MAX_SECONDS = 0xFFFF_FFFFL; // until the year 2106
+    /** How many entries a command may have above the limit before it deletes some. */
+    static final int MAX_PASSING_ENTRIES = 16_384;
+    /** How much heap the cluster's own configuration may need in a full store. */
+    static final long MAX_CLUSTER_BYTES = 4 << 20;
 
     private final Tree before;
     private final TreeBuilder tree;
@@ -48,19 +52,34 @@ public final class TreeEdit {
     }
 
     /**
-     * Returns the next version of the store, or why the command is refused.
+     * Returns the next version of the store, or why the command is refused, by the first rules of the log.
      *
      * @param timeMillis the wall clock of the node that sent the command. No change is older than the one before it
      * @param writer the id of this node
      */
     public static Outcome apply(Tree before, TreeCommand command, long timeMillis, int writer) {
+        return unmet(before, command).orElseGet(() -> edit(before, timeMillis, writer, edit -> edit.perform(command)));
+    }
+
+    /**
+     * Same, by the second rules of the log, which also bound the heap and protect the entries of the leases.
+     *
+     * @param leaseBytes the heap of the table of the locks
+     */
+    public static Outcome applyBounded(Tree before, TreeCommand command, long timeMillis, int writer, long leaseBytes) {
+        if (command.concernsLeases()) return refused(Code.REFUSED, Tree.LEASES, "is changed only by locks");
+        return unmet(before, command)
+                .orElseGet(() -> edit(before, timeMillis, writer, edit -> edit.performBounded(command, leaseBytes)));
+    }
+
+    private static Optional<Outcome> unmet(Tree before, TreeCommand command) {
         for (Condition condition : command.conditions()) {
             TreeEntry entry = before.entry(condition.path());
             long found = entry == null ? 0 : entry.version();
             if (condition.version() == Condition.HELD ? found == 0 : found != condition.version())
-                return conflict(condition, found);
+                return Optional.of(conflict(condition, found));
         }
-        return edit(before, timeMillis, writer, edit -> edit.perform(command));
+        return Optional.empty();
     }
 
     /** Returns the tree with these values, and without those that are empty. The limits of the store do not apply. */
@@ -127,11 +146,47 @@ public final class TreeEdit {
             if (refused != null) return refused;
         }
         if (command.concernsCluster()) return applied(); // a full store must not prevent the removal of a node
+        Refused full = excess();
+        return full == null ? applied() : full;
+    }
+
+    private Outcome performBounded(TreeCommand command, long leaseBytes) {
+        for (Operation operation : command.operations()) {
+            Refused refused = perform(operation);
+            if (refused != null) return refused;
+            if (tree.entries() > Math.max(limits.entries(), before.entries()) + MAX_PASSING_ENTRIES)
+                return full("at least " + tree.entries() + " entries", limits.entries());
+        }
+        Refused full = excess();
+        if (full == null && tree.heapBytes() > Math.max(limits.heapBytes() - leaseBytes, before.heapBytes()))
+            full = full(tree.heapBytes() + leaseBytes + " bytes of memory with its locks", limits.heapBytes());
+        if (full == null) return applied();
+        // a full store must not prevent the removal of a node
+        boolean isExempt = command.concernsOnlyCluster()
+                && clusterBytes(tree) <= Math.max(MAX_CLUSTER_BYTES, clusterBytes(new TreeBuilder(before)));
+        return isExempt ? applied() : full;
+    }
+
+    /** Returns the limit that the tree exceeds by more than before, or null. */
+    private @Nullable Refused excess() {
         if (tree.entries() > Math.max(limits.entries(), before.entries()))
             return full(tree.entries() + " entries", limits.entries());
         if (tree.bytes() > Math.max(limits.bytes(), before.bytes()))
             return full(tree.bytes() + " bytes", limits.bytes());
-        return applied();
+        return null;
+    }
+
+    private static long clusterBytes(TreeBuilder tree) {
+        return heapBytes(tree.find(ClusterStore.CLUSTER))
+                - heapBytes(tree.find(Tree.LEASES))
+                + heapBytes(tree.find(TreeCommand.TEMPORARY));
+    }
+
+    private static long heapBytes(@Nullable Inode entry) {
+        if (entry == null) return 0;
+        long bytes = (long) Tree.ENTRY_BYTES + entry.name.length + entry.size();
+        for (Children.Named each : entry.children.sorted()) bytes += heapBytes((Inode) each);
+        return bytes;
     }
 
     private Outcome applied() {
@@ -139,7 +194,10 @@ public final class TreeEdit {
     }
 
     private static Refused full(String size, long limit) {
-        return new Refused(Code.STORE_FULL, "", "the store would have " + size + "; the limit is " + limit);
+        return new Refused(
+                Code.STORE_FULL,
+                "",
+                "the store would have " + size + "; the limit is " + limit + ". Delete entries to make room");
     }
 
     private @Nullable Refused perform(Operation operation) {

@@ -21,4 +21,12 @@ public record TreeLimits(long bytes, int entries) {
         if (entries < 0 || entries > MAX_ENTRIES)
             throw new IllegalArgumentException("a store can have 0 to " + MAX_ENTRIES + " entries, not " + entries);
     }
+
+    /**
+     * Returns how much heap the tree and the table of the locks may need together. Without locks, a tree within these
+     * limits always needs less.
+     */
+    public long heapBytes() {
+        return bytes + 512L * entries;
+    }
 }

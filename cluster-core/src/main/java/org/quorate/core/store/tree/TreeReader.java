@@ -12,13 +12,24 @@ import org.quorate.internal.StorePath;
 public final class TreeReader {
     private static final int MAX_RECORD_BYTES =
             Short.BYTES + StorePath.MAX_BYTES + TreeWriter.ENTRY_BYTES + Transaction.MAX_VALUE_BYTES;
+    /** No store gets so far, and it leaves room to grow. */
+    private static final long MAX_VERSION = Long.MAX_VALUE / 2;
 
-    private final TreeBuilder entries = new TreeBuilder(Tree.EMPTY);
+    private final TreeBuilder entries;
     private byte[] rest = {}; // of the last piece: the beginning of a record
     private @Nullable Header header;
     private boolean isMalformed;
 
     private record Header(long version, int seconds, int writer, TreeLimits limits, int entries, Digest digest) {}
+
+    public TreeReader() {
+        this(Tree.EMPTY);
+    }
+
+    /** Creates a reader whose tree shares the files that are the same in {@code known}. */
+    public TreeReader(Tree known) {
+        entries = TreeBuilder.sharingWith(known);
+    }
 
     /** Takes the next piece. */
     public void add(byte[] piece) {
@@ -52,6 +63,8 @@ public final class TreeReader {
                     new TreeLimits(in.getLong(), in.getInt()),
                     in.getInt(),
                     Digest.of(ByteBuffer.wrap(Fields.bytes(in, Digest.BYTES))));
+            if (header.version() < 0 || header.version() > MAX_VERSION)
+                throw new IllegalArgumentException("version " + header.version());
             return;
         }
         String path = Fields.path(in);

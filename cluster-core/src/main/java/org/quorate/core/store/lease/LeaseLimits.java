@@ -1,0 +1,81 @@
+package org.quorate.core.store.lease;
+
+import java.util.Optional;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.store.tree.Outcome.Refused;
+import org.quorate.core.store.tree.Tree;
+
+/**
+ * What the second rules of the log check before the table takes a command: the heap that it shares with the tree, the
+ * number of sessions, and the range of the tokens. The same on all replicas.
+ */
+record LeaseLimits(LeaseRecords records, Tree tree) {
+    /** The table may use so much heap whatever the tree needs, so that a full store does not prevent locks. */
+    static final long RESERVED_BYTES = 2 << 20;
+
+    static final int MAX_SESSIONS = 1000;
+    static final int MAX_FAILURE_CHARS = 300;
+    /** The failures of one service that keep their message. */
+    private static final int MAX_MESSAGES = 100;
+    /** The end of the year 9999. Tokens from such a clock leave room for 10^18 more. */
+    private static final long MAX_MILLIS = 253_402_300_799_999L;
+
+    /** Returns the time of a sender's clock, or 0 if a token from it could overflow. */
+    static long plausible(long timeMillis) {
+        return timeMillis < 0 || timeMillis > MAX_MILLIS ? 0 : timeMillis;
+    }
+
+    /** Returns why the table must not take a command; empty if it may. */
+    Optional<Refused> refusal(LeaseCommand command) {
+        if (command instanceof LeaseCommand.Open open) return refusal(open.session());
+        if (command instanceof LeaseCommand.Offer offer) return refusal(offer.id(), offer.terms());
+        if (command instanceof LeaseCommand.Acquire acquire
+                && !(acquire.isTry() && records.holder(acquire.terms().name()) != null))
+            return refusal(acquire.id(), acquire.terms());
+        return Optional.empty();
+    }
+
+    private Optional<Refused> refusal(Session session) {
+        if (session.id() == 0) return refused(Code.REFUSED, "a session cannot have the id 0");
+        if (records.session(session.id()) != null || records.sessions().size() < MAX_SESSIONS) return Optional.empty();
+        return refused(Code.QUEUE_FULL, "the cluster already has " + MAX_SESSIONS + " processes that use locks");
+    }
+
+    private Optional<Refused> refusal(Claim.Id id, Claim.Terms terms) {
+        if (records.claim(id) != null) return Optional.empty();
+        String rejected = '"' + terms.name() + "\" is rejected: ";
+        if (records.lastToken() >= Long.MAX_VALUE - records.claimCount())
+            return refused(
+                    Code.REFUSED,
+                    rejected + "a wrong clock has used up the fencing tokens; export the store, and import it into a"
+                            + " new cluster");
+        if (!isFull()) return Optional.empty();
+        return refused(
+                Code.QUEUE_FULL,
+                rejected + "the store and the locks together already need "
+                        + tree.limits().heapBytes() + " bytes of memory; release locks or delete entries");
+    }
+
+    private boolean isFull() {
+        long own = records.heapBytes();
+        return own >= RESERVED_BYTES && own + tree.heapBytes() >= tree.limits().heapBytes();
+    }
+
+    /** Returns the command with no more of a failure's message than there is room for. A release is never refused. */
+    LeaseCommand shortened(LeaseCommand command) {
+        if (!(command instanceof LeaseCommand.Release release)
+                || release.failure().isEmpty()) return command;
+        Claim claim = records.claim(release.id());
+        Service service = claim == null ? null : records.service(claim.name());
+        if (service == null) return command;
+        if (isFull() || service.failures().size() >= MAX_MESSAGES)
+            return new LeaseCommand.Release(release.id(), "see its log");
+        String failure = release.failure();
+        int kept = Math.min(failure.codePointCount(0, failure.length()), MAX_FAILURE_CHARS);
+        return new LeaseCommand.Release(release.id(), failure.substring(0, failure.offsetByCodePoints(0, kept)));
+    }
+
+    private static Optional<Refused> refused(Code code, String message) {
+        return Optional.of(new Refused(code, "", message));
+    }
+}

@@ -1,0 +1,134 @@
+package org.quorate.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ClusterConfig;
+import org.quorate.CryptoConfig;
+import org.quorate.GroupMember;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.Transaction;
+import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.store.lease.LeaseEngine;
+import org.quorate.core.store.lease.WildCommands;
+import org.quorate.core.store.replica.LogEntry;
+import org.quorate.core.store.replica.Rules;
+import org.quorate.core.store.replica.StateMachine;
+import org.quorate.core.store.replica.ViewId;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeCommand;
+import org.quorate.core.store.tree.TreeCommandCodec;
+import org.quorate.spi.EventLoop;
+
+/** No command of a peer stops a replica, or makes it differ from one that has received its snapshot. */
+class ReplicatedTreeTest {
+    private static final long[] CLOCKS = {Long.MAX_VALUE, Long.MIN_VALUE, -1, 0, Long.MAX_VALUE / 1000};
+    private static final ClusterConfig CONFIG = ClusterConfig.builder("fuzz")
+            .crypto(CryptoConfig.NONE)
+            .node(NodeConfig.of(1, "n1", "10.0.0.1"))
+            .build();
+
+    private record Replica(ReplicatedTree data, LeaseEngine engine) {
+        static Replica empty(int rules) {
+            QueuedCallbacks callbacks = new QueuedCallbacks();
+            TreeHistory history = new TreeHistory(Tree.EMPTY);
+            LeaseEngine engine = new LeaseEngine(NodeId.of(1), 1, CONFIG, Optional.empty());
+            ReplicatedTree data = new ReplicatedTree(
+                    Tree.EMPTY,
+                    true,
+                    history,
+                    new Watches(history, callbacks),
+                    new StoreRequests(input -> {}, callbacks, Clock.systemUTC(), () -> ""),
+                    new LeaseDriver(idle(ReplicaGroup.class), engine, input -> {}, Clock.systemUTC()));
+            data.useRules(rules);
+            return new Replica(data, engine);
+        }
+
+        Replica copy(int rules) {
+            Replica copy = empty(rules);
+            StateMachine.Snapshot snapshot = data.snapshot();
+            StateMachine.Restoration restoration = copy.data.restore();
+            for (Optional<byte[]> piece = snapshot.next(4096); piece.isPresent(); piece = snapshot.next(4096))
+                restoration.add(piece.get());
+            assertThat(restoration.finish()).isTrue();
+            return copy;
+        }
+    }
+
+    /** Returns a group or a loop that has only a configuration and a time. */
+    private static <T> T idle(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
+                    case "config" -> CONFIG;
+                    case "loop" -> idle(EventLoop.class);
+                    case "nowNanos" -> 1L;
+                    default -> throw new UnsupportedOperationException(method.getName());
+                }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Rules.FIRST, Rules.NEWEST})
+    void survivesAnyCommand(int rules) {
+        long first = Long.getLong("seed", 1);
+        int seeds = Integer.getInteger("seeds", 10);
+        System.out.println("-Dseed=" + first + " -Dseeds=" + seeds);
+        for (long seed = first; seed < first + seeds; seed++) {
+            RandomGenerator random = new SplittableRandom(seed);
+            Replica replica = Replica.empty(rules);
+            for (int position = 1; position <= 1000; position++) {
+                LogEntry entry = anyEntry(random, position, rules);
+                Optional<Replica> copy = position % 10 == 0 ? Optional.of(replica.copy(rules)) : Optional.empty();
+                replica.data.apply(position, entry, StateMachine.NO_TICKET);
+                assertThat(replica.engine.report().locks()).doesNotHaveDuplicates();
+                assertThat(replica.engine.report().services().services()).doesNotHaveDuplicates();
+                if (copy.isEmpty()) continue;
+                copy.get().data.apply(position, entry, StateMachine.NO_TICKET);
+                // under the first rules, a wrong clock can give two locks the same token, and so the same entry
+                if (rules == Rules.FIRST) continue;
+                assertThat(copy.get().data.digest())
+                        .as("seed %d, position %d", seed, position)
+                        .isEqualTo(replica.data.digest());
+            }
+            assertThat(replica.data.tree().version()).isGreaterThan(200);
+        }
+    }
+
+    private static LogEntry anyEntry(RandomGenerator random, int position, int rules) {
+        if (position % 25 == 0)
+            return new LogEntry.Epoch(
+                    new ViewId(position, 0),
+                    List.of(new GroupMember(NodeId.of(1 + random.nextInt(3)), 1)),
+                    new TreeMap<>());
+        byte[] command = random.nextInt(4) == 0 ? anyChange(random, rules) : WildCommands.next(random);
+        for (int rest = random.nextInt(8) - 4; rest > 0; rest--)
+            command[random.nextInt(command.length)] ^= (byte) (1 << random.nextInt(8));
+        long millis = random.nextInt(20) == 0 ? CLOCKS[random.nextInt(CLOCKS.length)] : 1_800_000_000_000L;
+        return new LogEntry.Request(new UUID(1, 1), position, millis, NodeId.of(2), command);
+    }
+
+    /** The first rules let a transaction overwrite the entries of the leases. No release sends such a one. */
+    private static byte[] anyChange(RandomGenerator random, int rules) {
+        List<String> paths = rules == Rules.FIRST
+                ? List.of("a", "a/b", "a/b/c", "ephemeral/€", "quorate/a")
+                : List.of("a", "a/b", "a/b/c", "ephemeral/€", "quorate/a", "quorate", Tree.LEASES, Tree.heldPath(1));
+        String path = paths.get(random.nextInt(paths.size()));
+        String other = paths.get(random.nextInt(paths.size()));
+        return TreeCommandCodec.encode(
+                switch (random.nextInt(4)) {
+                    case 0 -> new TreeCommand(List.of(), List.of(new TreeCommand.Move(path, other)));
+                    case 1 -> TreeCommand.of(Transaction.begin().delete(path));
+                    case 2 -> TreeCommand.of(Transaction.begin().ifAbsent(other).createDirectory(path));
+                    default -> TreeCommand.of(Transaction.begin().put(path, "1"));
+                });
+    }
+}
