@@ -73,8 +73,13 @@ final class OpenFiles {
 
     /** Opens a database and its journal, checks them, and upgrades an earlier format; see {@link Session#open}. */
     static Opened open(Path file, Verdict verdict) throws IOException, DamagedFileException {
+        return open(file, verdict, Tree.EMPTY);
+    }
+
+    /** Same, but the tree shares what it has in common with {@code known}. */
+    static Opened open(Path file, Verdict verdict, Tree known) throws IOException, DamagedFileException {
         Inspection inspection = new Inspection(file);
-        Session.Opened database = Session.open(file); // before the others, because it locks the file
+        Session.Opened database = Session.open(file, known); // before the others, because it locks the file
         Journal journal = null;
         MarkFile mark = null;
         try {

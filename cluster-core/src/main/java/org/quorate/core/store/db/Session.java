@@ -62,9 +62,10 @@ final class Session implements AutoCloseable {
     /**
      * Opens a file, and reads and checks everything in it.
      *
+     * @param known shares its files with the tree that is read
      * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if pmxcfs or a newer release has written the file
      */
-    static Opened open(Path file) throws IOException, DamagedFileException {
+    static Opened open(Path file, Tree known) throws IOException, DamagedFileException {
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(LOCK_TIMEOUT_MILLIS);
         config.setGetGeneratedKeys(false); // the driver would run a query after each row
@@ -72,7 +73,7 @@ final class Session implements AutoCloseable {
             Connection connection = Sqlite.open(file, config);
             boolean done = false;
             try {
-                Opened opened = read(file, connection);
+                Opened opened = read(file, connection, known);
                 done = true;
                 return opened;
             } finally {
@@ -84,7 +85,7 @@ final class Session implements AutoCloseable {
         }
     }
 
-    private static Opened read(Path file, Connection connection) throws SQLException, DamagedFileException {
+    private static Opened read(Path file, Connection connection, Tree known) throws SQLException, DamagedFileException {
         configure(connection);
         Sqlite.check(connection);
         Set<String> tables = new HashSet<>();
@@ -101,7 +102,7 @@ final class Session implements AutoCloseable {
         connection.setAutoCommit(false);
         if (format < FORMAT) upgrade(connection, format);
         ReplicaTables.Content replica = ReplicaTables.read(connection);
-        Tree tree = TreeTable.read(connection, replica.limits());
+        Tree tree = TreeTable.read(connection, replica.limits(), known);
         Session session = new Session(connection, replica);
         boolean isAsWritten = format == FORMAT && session.replicaTables.matches(replica, tree);
         if (tree.version() > replica.version() && !isAsWritten) throw foreign(file);

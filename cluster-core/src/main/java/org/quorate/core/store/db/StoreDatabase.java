@@ -185,7 +185,7 @@ public final class StoreDatabase implements AutoCloseable {
                 throw new DamagedFileException("it has lost changes; restart the node");
             return doubt; // only the failed write can be torn
         };
-        return OpenFiles.open(file, unharmed).files();
+        return OpenFiles.open(file, unharmed, checkpointTree).files();
     }
 
     /**

@@ -29,7 +29,7 @@ public final class TreeFile {
         config.setReadOnly(true);
         try (Connection connection = Sqlite.open(file, config)) {
             Sqlite.check(connection);
-            return TreeTable.read(connection, TreeLimits.DEFAULT);
+            return TreeTable.read(connection, TreeLimits.DEFAULT, Tree.EMPTY);
         } catch (SQLException | DamagedFileException failed) {
             throw new IOException("cannot read " + file + ": " + failed.getMessage(), failed);
         }

@@ -91,21 +91,25 @@ final class TreeTable {
         put.executeUpdate();
     }
 
-    /** Reads the whole table of a file that was checked. */
-    static Tree read(Connection connection, TreeLimits limits) throws SQLException, DamagedFileException {
+    /** Reads the whole table of a file that was checked. Files that {@code known} has need no further heap. */
+    static Tree read(Connection connection, TreeLimits limits, Tree known) throws SQLException, DamagedFileException {
+        Map<Long, byte[]> values = new HashMap<>();
+        Tree.compare(Tree.EMPTY, known, "", (none, entry) -> {
+            if (entry != null && entry.size() > 0) values.put(entry.id(), entry.sharedValue());
+        });
         Map<Long, List<Row>> rows = new HashMap<>(); // by directory
         try (Statement statement = connection.createStatement()) {
             ResultSet result = statement.executeQuery("SELECT inode, parent, version, writer, mtime, type,"
                     + " CAST(ifnull(name, '') AS BLOB), data FROM tree");
             while (result.next()) {
-                Row row = Row.of(result);
+                Row row = Row.of(result, values);
                 rows.computeIfAbsent(row.id == 0 ? ROOT : row.parent, id -> new ArrayList<>())
                         .add(row);
             }
         }
         List<Row> root = rows.remove(ROOT);
         if (root == null || !root.get(0).name.equals(ROOT_NAME)) throw new DamagedFileException("the root is missing");
-        TreeBuilder tree = new TreeBuilder(Tree.EMPTY);
+        TreeBuilder tree = TreeBuilder.sharingWith(known);
         addEntries(tree, "", 0, rows);
         if (!rows.isEmpty()) throw new DamagedFileException("entries of missing directories: " + rows.values());
         return tree.build(root.get(0).version, root.get(0).writer, root.get(0).seconds, limits);
@@ -132,11 +136,14 @@ final class TreeTable {
             int type,
             String name,
             byte @Nullable [] data) {
-        static Row of(ResultSet row) throws SQLException, DamagedFileException {
+        /** Takes the row's value out of {@code known}, and uses it if it is the same. */
+        static Row of(ResultSet row, Map<Long, byte[]> known) throws SQLException, DamagedFileException {
             byte[] nameBytes = row.getBytes(7);
             String name = new String(nameBytes, StandardCharsets.UTF_8);
             if (!Arrays.equals(name.getBytes(StandardCharsets.UTF_8), nameBytes))
                 throw new DamagedFileException("a name is not UTF-8: " + name);
+            byte[] data = row.getBytes(8);
+            byte[] same = known.remove(row.getLong(1));
             return new Row(
                     row.getLong(1),
                     row.getLong(2),
@@ -145,7 +152,7 @@ final class TreeTable {
                     (int) row.getLong(5),
                     row.getInt(6),
                     name,
-                    row.getBytes(8));
+                    Arrays.equals(data, same) ? same : data);
         }
 
         /** Returns null for a directory. */
