@@ -24,6 +24,9 @@ import org.quorate.StoreReplica.State;
  * @param replicas all known replicas in the order of their nodes
  */
 public record ReplicaStatus(UUID store, boolean isWritable, String problem, List<StoreReplica> replicas) {
+    private static final String CONTINUE = "run \"store continue\" on the node with the highest version";
+    private static final String START_OR_CONTINUE = "; start these nodes, or if their data is lost, " + CONTINUE;
+
     static ReplicaStatus of(Replica replica, @Nullable ViewSession session) {
         boolean isWritable = session != null && session.isServing() && replica.requests.isAllowed();
         UUID store = session == null ? replica.log.store() : session.store();
@@ -33,9 +36,7 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
 
     private static List<StoreReplica> replicas(Replica replica, @Nullable ViewSession session) {
         Agreement agreement = session == null ? null : session.agreement();
-        SortedMap<UUID, NodeId> voters = agreement == null || !agreement.isStarted()
-                ? replica.electorate().voters()
-                : agreement.electorate().voters();
+        SortedMap<UUID, NodeId> voters = voters(replica, agreement);
         List<StoreReplica> all = new ArrayList<>();
         SortedMap<UUID, NodeId> absent = new TreeMap<>(voters);
         if (agreement != null)
@@ -79,17 +80,27 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
                 .filter(each -> !each.isVoter() && away.contains(each.node()))
                 .map(StoreReplica::node)
                 .toList();
-        return replaced.isEmpty()
-                ? "no majority of the replicas is connected; those of nodes " + away + " are missing"
-                : "the replicas of nodes " + replaced
-                        + " are new, and the others are no majority" + missing(away, replaced)
-                        + "; if the former data of these nodes is lost, run \"store continue\" on the node with the highest version";
-    }
-
-    private static String missing(List<NodeId> away, List<NodeId> replaced) {
         List<NodeId> missing =
                 away.stream().filter(each -> !replaced.contains(each)).toList();
-        return missing.isEmpty() ? "" : " without those of nodes " + missing + ", for which the store waits";
+        if (replaced.isEmpty())
+            return "no majority of the replicas is connected; those of nodes " + away + " are missing";
+        return "the replicas of nodes " + replaced + " are new, and the others are no majority"
+                + (missing.isEmpty()
+                        ? "; if the former data of these nodes is lost, " + CONTINUE
+                        : " without those of nodes " + missing + START_OR_CONTINUE);
+    }
+
+    /** Before an epoch, the voters are those of the newest log, which need not be that of this replica. */
+    private static SortedMap<UUID, NodeId> voters(Replica replica, @Nullable Agreement agreement) {
+        if (agreement == null) return replica.electorate().voters();
+        if (agreement.isStarted()) return agreement.electorate().voters();
+        LogEnd own = new LogEnd(replica.log.epoch(), replica.log.length());
+        return agreement.reports().values().stream()
+                .filter(report -> report.end().compareTo(own) > 0)
+                .max(agreement::compare)
+                .map(ReplicaMessage.Report::electorate)
+                .orElseGet(replica::electorate)
+                .voters();
     }
 
     private static String withoutStore(Replica replica, ViewSession session) {
@@ -107,7 +118,6 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
                 ? "this node's replica may have lost changes (" + replica.log.doubt() + ") and waits"
                 : "the replicas of nodes "
                         + new TreeSet<>(session.doubts().waiting().values()) + " may have lost changes and wait";
-        return what + " for those of nodes " + session.doubts().awaited() + "; start these nodes, or if their data is"
-                + " lost, run \"store continue\" on the node with the highest version";
+        return what + " for those of nodes " + session.doubts().awaited() + START_OR_CONTINUE;
     }
 }

@@ -256,6 +256,21 @@ class ReplicaEngineTest {
     }
 
     @Test
+    void theReplacementOfALostReplicaSaysForWhomTheStoreWaits() {
+        ReplicaWorld world = world(3, 0, Tie.NOTHING);
+        confirmWithoutNodeThree(world);
+        SimulatedReplica replaced = world.nodes.get(0);
+        replaced.ruinDisk();
+
+        restart(world, replaced);
+        restart(world, world.nodes.get(2));
+
+        assertThat(replaced.engine.status().problem())
+                .contains("nodes [1] are new", "without those of nodes [2]; start these nodes", "store continue")
+                .isEqualTo(world.nodes.get(2).engine.status().problem());
+    }
+
+    @Test
     void ifAllAreInDoubtTheNewestLogContinues() {
         ReplicaWorld world = world(3, 0, Tie.NOTHING);
         confirmWithoutNodeThree(world);
