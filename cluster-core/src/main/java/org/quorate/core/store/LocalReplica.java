@@ -167,6 +167,10 @@ final class LocalReplica {
         return running == null ? 0 : running.engine.malformedMessages();
     }
 
+    boolean hasLog() {
+        return running != null && running.engine.hasLog();
+    }
+
     boolean hasStore() {
         return running != null && !running.engine.store().equals(DurableState.NO_STORE);
     }

@@ -69,7 +69,7 @@ final class ReplicaAdmin implements StoreAdmin {
     @Override
     public CompletableFuture<StoreStatus> continueAlone() {
         return report(ticket -> {
-            if (!replica.hasStore()) refuse(ticket, "this node has no replica that could continue");
+            if (!replica.hasLog()) refuse(ticket, "this node has no replica that could continue");
             else found(ticket);
         });
     }

@@ -20,7 +20,7 @@ import org.quorate.ClusterStore;
 import org.quorate.StoreEntry;
 import org.quorate.testing.TestCluster;
 
-/** The only node of a cluster starts with damaged files. */
+/** Real nodes start with damaged files. */
 @Timeout(120)
 class DamagedNodeTest {
     @TempDir
@@ -62,6 +62,27 @@ class DamagedNodeTest {
         try (Stream<Path> files = Files.list(data)) {
             assertThat(files.filter(each -> each.toString().contains("store.db.damaged-")))
                     .hasSize(isDeleted ? 0 : 1);
+        }
+    }
+
+    @Test
+    void anEmptyReplacementCannotContinueInPlaceOfAReplicaWithData(@TempDir Path two) throws IOException {
+        try (TestCluster cluster =
+                TestCluster.start(2, (number, builder) -> builder.dataDir(two.resolve("" + number)))) {
+            cluster.node(1).store().put("limit", "five hundred").join();
+        }
+        Files.delete(two.resolve("1/store.db"));
+
+        try (TestCluster cluster =
+                TestCluster.start(2, (number, builder) -> builder.dataDir(two.resolve("" + number)))) {
+            ClusterStore replaced = cluster.node(1).store();
+            await().until(() -> replaced.status().join().message().contains("nodes [1] are new"));
+
+            assertThatThrownBy(() -> replaced.admin().continueAlone().join()).hasMessageContaining("no replica");
+            cluster.node(2).store().admin().continueAlone().join();
+            replaced.admin().reset().join();
+
+            assertThat(replaced.latest().join().get("limit")).isPresent();
         }
     }
 

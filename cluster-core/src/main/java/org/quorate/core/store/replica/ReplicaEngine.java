@@ -89,6 +89,11 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         return session == null ? replica.log.store() : session.store();
     }
 
+    /** Whether this replica has the log of a store, and does not only know of one. */
+    public boolean hasLog() {
+        return !replica.log.store().equals(DurableState.NO_STORE);
+    }
+
     /** Returns the id of this replica. */
     public UUID replicaId() {
         return replica.id;
