@@ -38,8 +38,10 @@ import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.PackedFrame;
 import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.RingMessage;
+import org.quorate.core.protocol.wire.SequenceNumbers;
 import org.quorate.core.protocol.wire.ServiceHeader;
 import org.quorate.core.protocol.wire.SyncMessage;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 import org.quorate.spi.QuorumEngine;
@@ -79,6 +81,9 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private RingId ringId = RingId.NONE;
     private List<Integer> members = List.of();
+    /** Invariant: each view has a later ring than the one before, and contains this node. */
+    private @Nullable RingId lastViewId;
+
     private List<Integer> lastViewMembers = List.of();
     private final Set<Integer> together = new TreeSet<>();
     private QuorumState reported = QuorumState.UNKNOWN;
@@ -422,6 +427,10 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void onSyncComplete(Effects<NodeEffect> out) {
         if (stopped) return;
+        if ((lastViewId != null && !SequenceNumbers.isLaterRing(ringId, lastViewId)) || !members.contains(self.value()))
+            throw new BrokenInvariantException(
+                    "node " + self + " cannot install view " + ringId + " of " + members + " after view " + lastViewId);
+        lastViewId = ringId;
         unpacker.finishSync();
         stepRing(new RingInput.SyncComplete(ringId));
         if (!quorum.synchronises()) quorum.activate(nowNanos, serviceEffects(out));

@@ -21,6 +21,7 @@ import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.RingView;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.runtime.jfr.FlightLogs;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Engine;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.EventLoop;
@@ -178,7 +179,11 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     private void fail(Throwable broken) {
-        fail(Code.INTERNAL_ERROR, "internal error: " + broken + "; report this with the node's log", broken);
+        fail(
+                Code.INTERNAL_ERROR,
+                "internal error: " + broken + "; the node has stopped and keeps its files. Send this message, the"
+                        + " node's log and the file from 'quorate support-bundle' to the maintainers",
+                broken);
     }
 
     private void fail(Code reason, String why, @Nullable Throwable cause) {
@@ -267,6 +272,7 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     public void failed(Throwable cause) {
         guarded(() -> {
             if (cause instanceof ClusterException known) fail(known.code(), String.valueOf(known.getMessage()), known);
+            else if (cause instanceof BrokenInvariantException) fail(cause);
             else fail(Code.INTERNAL_ERROR, "the transport failed: " + cause, cause);
         });
     }

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.quorum.vote.wire.NodeInfo;
 import org.quorate.spi.QuorumState.NodeState;
 
@@ -51,12 +52,17 @@ final class Ballot {
     private VoteOptions options;
     private boolean lastManStanding;
     private int deviceVotes;
+    /** Invariant: at least 1; if the votes decide, a majority of those present, except with two_node. */
     private int quorum;
+    /** Invariant: follows from {@link #ground}; waiting for all nodes leaves it as it was. */
     private boolean quorate;
+
     private boolean waiting;
     private Ground ground = Ground.NONE;
     private int expectedBarrier;
+    /** Invariant: never falls. */
     private int trackingBarrier;
+
     private @Nullable NodeId lowest;
     private @Nullable NodeId highest;
     private List<NodeId> members = List.of();
@@ -94,6 +100,9 @@ final class Ballot {
         quorum = count.quorum();
         if (nodes != 0) expectOfMembers(nodes);
         decide(count.total());
+        if (ground == Ground.VOTES && !options.twoNode() && (quorum <= count.total() / 2 || quorum > count.total()))
+            throw new BrokenInvariantException(
+                    "the node is quorate with " + count.total() + " votes and a quorum of " + quorum);
     }
 
     /**
@@ -300,5 +309,12 @@ final class Ballot {
 
     int trackingBarrier() {
         return trackingBarrier;
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    void checkInvariants() {
+        if (quorum < 1 || (ground != Ground.WAITING && quorate != (ground != Ground.TOO_FEW)))
+            throw new BrokenInvariantException("the node is " + (quorate ? "quorate" : "not quorate")
+                    + " on the ground " + ground + " with a quorum of " + quorum);
     }
 }

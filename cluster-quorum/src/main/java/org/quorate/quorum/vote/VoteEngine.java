@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.NodeId;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 import org.quorate.quorum.vote.Ballot.Count;
 import org.quorate.quorum.vote.wire.DeviceRegister;
@@ -422,6 +423,7 @@ public final class VoteEngine implements QuorumEngine {
      * Reports a changed decision. The tracked votes are stored first. During a synchronisation the old decision stays.
      */
     private void publish(boolean always, Effects<Effect> out) {
+        ballot.checkInvariants();
         rememberBarrier(out);
         if (syncing || ballot.members().isEmpty()) return;
         QuorumState now = Verdict.of(ballot, settings.nodes());
@@ -433,6 +435,10 @@ public final class VoteEngine implements QuorumEngine {
     private void rememberBarrier(Effects<Effect> out) {
         int barrier = ballot.trackingBarrier();
         if (barrier == rememberedBarrier) return;
+        if (barrier < rememberedBarrier)
+            throw new BrokenInvariantException(
+                    "the tracked expected votes fell from " + rememberedBarrier + " to " + barrier);
+
         rememberedBarrier = barrier;
         byte[] value = ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)

@@ -1,6 +1,7 @@
 package org.quorate.knet.link;
 
 import java.time.Duration;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 import org.quorate.knet.link.LinkEffect.LinkChanged;
@@ -50,7 +51,9 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
 
     private PeerLink config;
     private final long eagerUntil;
+    /** Invariant: a link that is up has answered a ping since it was last down. */
     private boolean up;
+
     private boolean everUp;
     private int pongsWhileDown;
     private boolean ponged;
@@ -60,8 +63,11 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
     private long nextTick;
     private long nextAdjust;
     private long timeoutNanos = FIRST_TIMEOUT_NANOS;
+    /** Invariant: 1 to {@link #FIRST_BACKOFF}. */
     private int backoff = FIRST_BACKOFF;
+    /** Invariant: never negative. */
     private long latencyMicros;
+
     private int latencySamples;
 
     /** Creates the monitor of a link that is down. The first ping is due immediately. */
@@ -78,6 +84,7 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
         else if (input instanceof DataSeen) dataSeen(nowNanos, out);
         else if (input instanceof Reconfigured changed) config = changed.link();
         else if (input instanceof Unreachable report && up) goDown("the network reports: " + report.reason(), out);
+        checkInvariants();
     }
 
     private void pong(long nowNanos, long sentAtNanos, Effects<LinkEffect> out) {
@@ -113,6 +120,7 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
     @Override
     public void tick(long nowNanos, Effects<LinkEffect> out) {
         if (nowNanos < nextTick) return;
+        checkInvariants();
         long late = nowNanos - nextTick;
         if (late > TICK_NANOS) lastPongNanos += late;
         long tick = nextTick + late / TICK_NANOS * TICK_NANOS;
@@ -171,5 +179,12 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
     /** Returns when the last pong arrived, or -1 if there was none since the link was created or went down. */
     public long lastPongNanos() {
         return ponged ? lastPongNanos : -1;
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    private void checkInvariants() {
+        if ((up && !ponged) || backoff < 1 || backoff > FIRST_BACKOFF || latencyMicros < 0)
+            throw new BrokenInvariantException("a link is " + (up ? "up" : "down") + (ponged ? " with" : " without")
+                    + " a pong, with a backoff of " + backoff + " and a latency of " + latencyMicros + " us");
     }
 }

@@ -2,6 +2,7 @@ package org.quorate.knet.link;
 
 import org.quorate.LinkConfig;
 import org.quorate.LinkMode;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * Chooses the links that carry data to one peer, from the usable ones. Sets of links are bit masks: bit n is link n.
@@ -14,6 +15,7 @@ public final class LinkSelector {
     private LinkMode mode;
     private final int[] priorities = new int[LinkConfig.MAX_LINKS];
     private int usable;
+    /** Invariant: all are usable, and there is one if any link is usable. */
     private int carriers;
     /** Links that may be losing data. While one of them carries data, all usable links do. */
     private int suspected;
@@ -69,6 +71,10 @@ public final class LinkSelector {
 
     /** Returns the links for the next message and all its fragments; 0 if there are none. */
     public int next() {
+        if ((carriers & ~usable) != 0 || (carriers == 0 && usable != 0))
+            throw new BrokenInvariantException("the links " + Integer.toBinaryString(carriers) + " carry data, but "
+                    + Integer.toBinaryString(usable) + " are usable");
+
         if ((suspected & carriers) != 0) return usable;
         if (mode != LinkMode.RR || carriers == 0) return carriers;
         do {

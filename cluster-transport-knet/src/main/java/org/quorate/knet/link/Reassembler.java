@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.knet.wire.DataFields;
 import org.quorate.knet.wire.DropReason;
 
@@ -55,7 +56,7 @@ final class Reassembler {
 
     private final SequenceWindow window;
 
-    /** The message whose latest fragment is the oldest comes first. */
+    /** The message whose latest fragment is the oldest comes first. Invariant: at most {@link #MAX_BUFFERS}. */
     private final List<PartialMessage> partials = new ArrayList<>();
 
     private final ArrayDeque<PartialMessage> spare = new ArrayDeque<>();
@@ -79,6 +80,9 @@ final class Reassembler {
             partial = used == null ? new PartialMessage() : used;
             partial.begin(fragment, begun);
             partials.add(partial);
+            if (partials.size() > MAX_BUFFERS)
+                throw new BrokenInvariantException(partials.size() + " messages of one host are incomplete");
+
         } else if (fragment.fragment() == 1 && partial.begunAt() < restartedAt) {
             partial.begin(fragment, begun);
         }

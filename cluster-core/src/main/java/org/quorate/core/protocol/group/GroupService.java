@@ -28,6 +28,7 @@ import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.ProcJoin;
 import org.quorate.core.protocol.wire.ProcLeave;
 import org.quorate.core.protocol.wire.ServiceHeader;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 
 /**
@@ -72,7 +73,9 @@ public final class GroupService implements Service {
     private final PartialMessages partials;
     private final Map<GroupName, LocalGroup> local = new TreeMap<>();
     private final Map<String, LocalGroup> byText = new HashMap<>();
+    /** Invariant: at least one for each local group, and at most {@link #MAX_LOCAL_MEMBERS}. */
     private int localMembers;
+
     private final Set<Long> outstanding = new HashSet<>();
     private Set<Integer> previousMembers = Set.of();
     private int previousCount = 1;
@@ -136,6 +139,7 @@ public final class GroupService implements Service {
             multicast(new ProcJoin(group.name, id), out);
         }
         forgetIfEmpty(group);
+        checkInvariants();
     }
 
     /** Asks to leave a group. */
@@ -299,6 +303,7 @@ public final class GroupService implements Service {
         } else if (value instanceof JoinList list) {
             collect(from, list, out);
         }
+        checkInvariants();
     }
 
     private void onJoin(Entry entry, Effects<ServiceEffect> out) {
@@ -375,5 +380,13 @@ public final class GroupService implements Service {
 
     private static void multicast(CpgMessage message, Effects<ServiceEffect> out) {
         out.add(new ServiceEffect.Multicast(message.encode()));
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    private void checkInvariants() {
+        if (localMembers < local.size() || localMembers > MAX_LOCAL_MEMBERS)
+            throw new BrokenInvariantException(
+                    "this node has " + localMembers + " members in " + local.size() + " groups");
+        partials.checkInvariants();
     }
 }

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.quorate.core.protocol.service.ServiceEffect;
 import org.quorate.core.protocol.wire.CpgPartial;
 import org.quorate.core.protocol.wire.GroupName;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 
 /**
@@ -34,6 +35,7 @@ final class PartialMessages {
     /** Ordered by the time of the last piece, oldest first. */
     private final Map<Sender, Assembly> assemblies = new LinkedHashMap<>(16, 0.75f, true);
 
+    /** Invariant: 0 to {@link #maxBytes}, and 0 without incomplete messages. */
     private long bytes;
 
     /**
@@ -153,5 +155,12 @@ final class PartialMessages {
         byte[] message() {
             return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
         }
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    void checkInvariants() {
+        if (bytes < 0 || bytes > (assemblies.isEmpty() ? 0 : maxBytes))
+            throw new BrokenInvariantException(
+                    assemblies.size() + " incomplete messages take " + bytes + " bytes; the limit is " + maxBytes);
     }
 }

@@ -9,6 +9,7 @@ import org.quorate.core.protocol.ring.FrameSource;
 import org.quorate.core.protocol.wire.GroupHeader;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.PackedFrame;
+import org.quorate.engine.BrokenInvariantException;
 
 /**
  * Packs messages into frames and keeps them until the ring has the token. There are two lanes: while a new membership
@@ -101,7 +102,9 @@ public final class Packer implements FrameSource {
         /** Holds the parts of the open frame. Reused, so that it stays in the processor's cache. */
         private ByteBuffer staging = ByteBuffer.allocate(0);
 
+        /** Invariant: at most one frame, and only its header if no message is open. */
         private int openBytes = FRAME_HEADER_BYTES;
+        /** Invariant: never negative. */
         private long waitingBytes;
         /** The frames already sent of a message whose last piece is still waiting. */
         private final Deque<Closed> sentPieces = new ArrayDeque<>();
@@ -119,6 +122,7 @@ public final class Packer implements FrameSource {
         }
 
         void add(byte[] start, byte[][] rest) {
+            checkInvariants();
             int bytes = start.length;
             for (byte[] each : rest) bytes += each.length;
             if (bytes > MAX_MESSAGE_BYTES)
@@ -134,6 +138,12 @@ public final class Packer implements FrameSource {
             } else {
                 split(message.array());
             }
+        }
+
+        private void checkInvariants() {
+            if (waitingBytes < 0 || openBytes > MAX_FRAME_BYTES || (open.isEmpty() && openBytes != FRAME_HEADER_BYTES))
+                throw new BrokenInvariantException("the open frame has " + open.size() + " messages in " + openBytes
+                        + " bytes, and " + waitingBytes + " bytes wait");
         }
 
         /** Returns room for the next part. If the buffer has to grow, earlier parts stay in the old one. */
@@ -169,6 +179,7 @@ public final class Packer implements FrameSource {
         }
 
         byte[] poll() {
+            checkInvariants();
             if (closed.isEmpty()) close();
             Closed frame = closed.remove();
             if (frame.unfinished()) sentPieces.add(frame);

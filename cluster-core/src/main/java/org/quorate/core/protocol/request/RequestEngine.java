@@ -25,6 +25,7 @@ import org.quorate.core.protocol.request.RequestInput.Target;
 import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.RequestMessage;
 import org.quorate.core.protocol.wire.RequestMessage.Kind;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 
@@ -75,6 +76,7 @@ public final class RequestEngine implements Engine<RequestInput, RequestEffect> 
     private final GroupMember self;
     private final long firstNumber;
     private final Set<GroupMember> members = new TreeSet<>();
+    /** Invariant: each has one deadline. */
     private final Map<Long, Ask> asks = new HashMap<>();
     /** One deadline for each of {@link #asks}. */
     private final NavigableSet<Deadline> deadlines =
@@ -82,12 +84,17 @@ public final class RequestEngine implements Engine<RequestInput, RequestEffect> 
 
     /** Requests that the application is answering, by number. */
     private final Map<Long, Call> calls = new HashMap<>();
-    /** All requests in {@link #calls} and {@link #ready}. */
+    /**
+     * All requests in {@link #calls} and {@link #ready}. Invariant: each is either in {@link #calls} or in {@link
+     * #ready}.
+     */
     private final Set<Call> serving = new HashSet<>();
     /** Finished answers in order, until the ring has accepted them. The first one may be with the host. */
     private final Map<Long, Ready> ready = new LinkedHashMap<>();
 
+    /** Invariant: above 0 exactly if an answer is ready. */
     private long readyBytes;
+
     private boolean offered;
     private boolean roomAwaited;
     private final Map<String, Long> counters = new TreeMap<>();
@@ -167,6 +174,7 @@ public final class RequestEngine implements Engine<RequestInput, RequestEffect> 
             roomAwaited = false;
             offer(out);
         }
+        checkInvariants();
     }
 
     private void onAsk(long nowNanos, RequestInput.Ask input, Effects<RequestEffect> out) {
@@ -347,5 +355,14 @@ public final class RequestEngine implements Engine<RequestInput, RequestEffect> 
 
     private void count(String counter) {
         counters.merge(counter, 1L, Long::sum);
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    private void checkInvariants() {
+        if (asks.size() != deadlines.size())
+            throw new BrokenInvariantException(asks.size() + " requests have " + deadlines.size() + " deadlines");
+        if (serving.size() != calls.size() + ready.size() || (ready.isEmpty() ? readyBytes != 0 : readyBytes <= 0))
+            throw new BrokenInvariantException("of " + serving.size() + " requests, " + calls.size()
+                    + " are being answered and " + ready.size() + " have answers of " + readyBytes + " bytes");
     }
 }

@@ -36,6 +36,7 @@ final class Forming {
             state.count("drop.ring.commit-without-me");
             return;
         }
+        if (state.refusesSequence(token.ringId().sequence())) return;
         switch (state.phase) {
             case GATHER -> {
                 boolean mine = token.memberIndex() < token.addresses().size()
@@ -63,14 +64,13 @@ final class Forming {
     private void commit(CommitToken token, Effects<RingEffect> out) {
         MessageOrder order = state.order;
         if (order.save()) state.oldRingId = state.ringId;
-        state.newMembers = token.addresses();
+        state.beginRing(token.ringId(), token.addresses());
         boolean complete = order.savedAru() == order.savedHigh();
         CommitToken filled = CommitRotation.fill(
                 token, new CommitEntry(state.oldRingId, order.savedAru(), order.delivered(), complete));
         receivedAll = filled.entries().get(token.memberIndex()).receivedFlag();
         state.next = successor(state.newMembers);
-        state.ringId = token.ringId();
-        state.highestRingSeq = state.ringId.sequence();
+
         state.phase = RingPhase.COMMIT;
         state.deadlines.cancel(Timer.JOIN);
         state.deadlines.cancel(Timer.CONSENSUS);

@@ -107,6 +107,7 @@ final class Gathering {
             state.count("drop.ring.bad-node-id");
             return false;
         }
+        if (state.refusesSequence(join.ringSeq())) return false;
         if (state.candidates.wouldOverflow(join)) {
             state.count("drop.ring.too-many-nodes");
             return false;

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.RingId;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.RingLayout;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 
 /**
@@ -20,13 +21,18 @@ final class MessageOrder {
 
     private MessageWindow regular = new MessageWindow(0);
     private MessageWindow recovery = new MessageWindow(0);
+    /** Invariant: true only while the positions of the old ring are saved. */
     private boolean recovering;
     /** The number before the first message of the ring in recovery. */
     private int before;
 
+    /** Invariant: {@code released <= aru <= high} in the window of the current ring. */
     private int aru;
+    /** Invariant: inside the window of the current ring. */
     private int high;
+    /** Invariant: {@code released <= delivered <= aru} in the operational ring; in recovery, with the saved aru. */
     private int delivered;
+
     private boolean saved;
     private int savedAru;
     private int savedHigh;
@@ -86,6 +92,9 @@ final class MessageOrder {
             Mcast message = regular.get(delivered + 1);
             if (message == null && from == null) return;
             delivered++;
+            if (message != null && message.seq() != delivered)
+                throw new BrokenInvariantException("message " + message.seq() + " is in the place of " + delivered);
+
             if (message != null && (from == null || from.contains(message.systemFrom())))
                 out.add(new RingEffect.Deliver(message));
         }
@@ -171,11 +180,34 @@ final class MessageOrder {
         }
         delivered = last;
         regular.releaseTo(last);
+        // An encapsulated message may lie beyond a gap. What is released cannot be received any more.
+        if (last - aru > 0) aru = regular.runFrom(last);
     }
 
     /** Returns whether a token with {@code tokenSeq} is possible: no sender gets further ahead than the window. */
     boolean isPlausible(int tokenSeq) {
         int ahead = tokenSeq - aru;
         return ahead >= 0 && ahead < MessageWindow.SIZE;
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    void checkInvariants() {
+        if (recovering && !saved)
+            throw new BrokenInvariantException("the ring is in recovery, but the old ring is not saved");
+        if (recovering) {
+            checkOrder(regular.released(), delivered, savedAru, savedHigh);
+            checkOrder(recovery.released(), before, aru, high);
+        } else checkOrder(regular.released(), delivered, aru, high);
+    }
+
+    private static void checkOrder(int released, int delivered, int aru, int high) {
+        // distances, because the numbers wrap
+        int toDelivered = delivered - released;
+        int toAru = aru - released;
+        int toHigh = high - released;
+        if (toDelivered < 0 || toDelivered > toAru || toAru > toHigh || toHigh > MessageWindow.SIZE)
+            throw new BrokenInvariantException(
+                    "released <= delivered <= aru <= highest <= released + " + MessageWindow.SIZE
+                            + " does not hold for the message numbers " + List.of(released, delivered, aru, high));
     }
 }

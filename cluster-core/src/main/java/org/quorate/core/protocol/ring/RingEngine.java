@@ -128,6 +128,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         state.nowNanos = now;
         if (isRunning()) pauseCheck.observe(out);
         for (Timer due; (due = state.deadlines.takeDue(now)) != null; ) fire(due, out);
+        state.checkInvariants();
     }
 
     @Override
@@ -167,6 +168,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         } else if (input instanceof RingInput.Leave) {
             leave(out);
         }
+        state.checkInvariants();
     }
 
     private boolean isRunning() {

@@ -9,6 +9,8 @@ import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
+import org.quorate.core.protocol.wire.SequenceNumbers;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 
 /**
@@ -16,6 +18,11 @@ import org.quorate.engine.Effects;
  * Source of the names: totem.md 2.1.
  */
 final class RingState {
+    /** So many ring sequences before the wrap to 0 are reached only by counting, never by a message's leap. */
+    private static final long LAST_SEQUENCES = 1L << 32;
+
+    private static final long MAX_STEP = 1L << 16;
+
     final int self;
     final RingDeadlines deadlines = new RingDeadlines();
     final MessageOrder order = new MessageOrder();
@@ -26,19 +33,24 @@ final class RingState {
     TotemConfig config;
     RingTimers timers;
 
+    /** Invariant: the old ring is saved in COMMIT and RECOVERY, and not in OPERATIONAL. */
     RingPhase phase = RingPhase.IDLE;
+
     long nowNanos;
-    /** The operational ring, or the one that is being formed. */
+    /** The operational ring, or the one that is being formed. Invariant: its sequence never falls. */
     RingId ringId = RingId.NONE;
-    /** The last operational ring. */
+    /** The last operational ring. Invariant: equal to {@link #ringId} in OPERATIONAL. */
     RingId oldRingId = RingId.NONE;
     /** When the last operational ring was formed. */
     long formedAtNanos;
-    /** The highest ring sequence received from any node. */
+    /** The highest ring sequence received from any node. Invariant: not below that of {@link #ringId}. */
     long highestRingSeq;
     /** Members of the last operational ring, ascending. */
     List<Integer> members = List.of();
-    /** Members of the ring that is being formed, ascending. */
+    /**
+     * Members of the ring that is being formed, ascending. Invariant: from the first commit on, they include this
+     * node.
+     */
     List<Integer> newMembers = List.of();
 
     /** All nodes of the node list. */
@@ -124,5 +136,42 @@ final class RingState {
     static String names(List<Integer> nodes) {
         return (nodes.size() == 1 ? "node " : "nodes ")
                 + String.join(", ", nodes.stream().map(String::valueOf).toList());
+    }
+
+    /** Returns whether the ring sequence of a message would make this node's wrap and fall. Counts the message if so. */
+    boolean refusesSequence(long sequence) {
+        boolean refuses = sequence < 0
+                && sequence >= -LAST_SEQUENCES
+                && Long.compareUnsigned(sequence - MAX_STEP, ringId.sequence()) > 0;
+        if (refuses) count("drop.ring.implausible-sequence");
+        return refuses;
+    }
+
+    /** Makes {@code ring} with these members the one that is being formed. */
+    void beginRing(RingId ring, List<Integer> ringMembers) {
+        if (!SequenceNumbers.isLaterRing(ring, ringId))
+            throw new BrokenInvariantException("ring " + ring + " does not follow ring " + ringId);
+        if (!ringMembers.contains(self))
+            throw new BrokenInvariantException("node " + self + " is not in its own ring " + ringMembers);
+
+        newMembers = ringMembers;
+        ringId = ring;
+        highestRingSeq = ring.sequence();
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    void checkInvariants() {
+        order.checkInvariants();
+        if (Long.compareUnsigned(highestRingSeq, ringId.sequence()) < 0)
+            throw new BrokenInvariantException(
+                    "the highest ring sequence " + highestRingSeq + " is below ring " + ringId);
+        boolean fitsPhase = switch (phase) {
+            case OPERATIONAL -> !order.isSaved() && ringId.equals(oldRingId);
+            case COMMIT, RECOVERY -> order.isSaved();
+            default -> true;
+        };
+        if (!fitsPhase)
+            throw new BrokenInvariantException("ring " + ringId + " is in " + phase + " with the old ring " + oldRingId
+                    + (order.isSaved() ? " saved" : " not saved"));
     }
 }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.quorate.RingId;
 import org.quorate.core.protocol.wire.Barrier;
 import org.quorate.core.protocol.wire.ServiceBuild;
+import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 
@@ -32,10 +33,14 @@ public final class SyncEngine implements Engine<SyncInput, SyncEffect> {
     private RingId ringId = RingId.NONE;
     private List<Integer> members = List.of();
     private List<Integer> transitional = List.of();
+    /** Invariant: no more than the members. */
     private final Set<Integer> finished = new HashSet<>();
+
     private final TreeSet<Integer> union = new TreeSet<>();
     private List<Integer> turns = List.of();
+    /** Invariant: an index of {@link #turns} in the phase TURNS. */
     private int turn;
+    /** Invariant: true only in the phase TURNS. */
     private boolean ownTurn;
 
     /** Creates the engine of a node with these services. */
@@ -68,6 +73,7 @@ public final class SyncEngine implements Engine<SyncInput, SyncEffect> {
             ownTurn = false;
             out.add(new SyncEffect.Multicast(new Barrier(ringId)));
         }
+        checkInvariants();
     }
 
     private void abort(Effects<SyncEffect> out) {
@@ -129,5 +135,13 @@ public final class SyncEngine implements Engine<SyncInput, SyncEffect> {
     @Override
     public long deadlineNanos() {
         return Long.MAX_VALUE;
+    }
+
+    /** Checks the invariants that are stated at the fields. */
+    private void checkInvariants() {
+        boolean isTurnValid = phase == Phase.TURNS ? turn >= 0 && turn < turns.size() : !ownTurn;
+        if (!isTurnValid || finished.size() > members.size())
+            throw new BrokenInvariantException("the synchronisation is in " + phase + " at turn " + turn + " of "
+                    + turns + ", and " + finished + " of " + members + " have finished");
     }
 }

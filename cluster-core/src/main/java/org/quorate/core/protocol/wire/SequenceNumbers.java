@@ -1,5 +1,7 @@
 package org.quorate.core.protocol.wire;
 
+import org.quorate.RingId;
+
 /**
  * The order of sequence numbers, token numbers and arus: unsigned 32-bit numbers that roll over.
  *
@@ -27,5 +29,10 @@ public final class SequenceNumbers {
     private static int compare(int a, int b) {
         boolean shifted = Integer.compareUnsigned(a, HALF) > 0 || Integer.compareUnsigned(b, HALF) > 0;
         return shifted ? Integer.compareUnsigned(a - SHIFT, b - SHIFT) : Integer.compareUnsigned(a, b);
+    }
+
+    /** Returns whether the sequence of {@code ring} is above that of {@code former}: without a sign, or after a wrap. */
+    public static boolean isLaterRing(RingId ring, RingId former) {
+        return Long.compareUnsigned(ring.sequence(), former.sequence()) > 0 || ring.sequence() - former.sequence() > 0;
     }
 }

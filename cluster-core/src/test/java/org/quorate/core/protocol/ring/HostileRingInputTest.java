@@ -194,6 +194,41 @@ class HostileRingInputTest {
         assertThat(again).isEqualTo(mcast(2, 1, ring, new byte[] {5}).packet());
     }
 
+    @Test
+    void aRingSequenceThatWouldWrapIsDropped() {
+        long before = engine.ringId().sequence();
+        receive(new Join(2, 0, 2, List.of(1, 2), List.of(), -2));
+        joinNode2();
+
+        assertThat(engine.ringId().sequence()).isEqualTo(before + 4);
+        assertThat(engine.counters()).containsEntry("drop.ring.implausible-sequence", 1L);
+    }
+
+    @Test
+    void aCommitTokenWithARingSequenceThatWouldWrapIsDropped() {
+        receive(new Join(2, 0, 2, List.of(1, 2), List.of(), 4));
+        receive(new CommitToken(
+                2, 1, 1, new RingId(2, -1), 0, 0, List.of(1, 2), Collections.nCopies(2, CommitEntry.EMPTY)));
+
+        assertThat(engine.phase()).isEqualTo(RingPhase.GATHER);
+        assertThat(engine.counters()).containsEntry("drop.ring.implausible-sequence", 1L);
+    }
+
+    @Test
+    void anEncapsulatedMessageBeyondAGapKeepsTheNumbersInOrder() {
+        MessageOrder order = new MessageOrder();
+        RingId ring = new RingId(1, 8);
+        order.save();
+        order.startRecovery(0);
+        byte[] packet = Mcast.encode(2, Mcast.ENCAPSULATED, 7, 0, ring, 0, new byte[50]);
+        order.store(new Mcast(packet, 2, Mcast.ENCAPSULATED, 2, 7, ring, true));
+
+        order.openNewRing();
+
+        order.checkInvariants();
+        assertThat(order.aru()).isEqualTo(order.delivered());
+    }
+
     private void joinNode2() {
         receive(new Join(2, 0, 2, List.of(1, 2), List.of(), 4));
         receive(new Join(2, 0, 2, List.of(1, 2), List.of(), 4));
