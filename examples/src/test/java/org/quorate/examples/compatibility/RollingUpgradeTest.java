@@ -101,15 +101,13 @@ class RollingUpgradeTest {
 
     @Test
     void oneNodeGoesBackAndThenTheWholeCluster() throws Exception {
-        restart(apple, CURRENT);
-        restart(pear, CURRENT);
+        for (Agent each : agents) restart(each, CURRENT);
         pear.stop();
         pear.setStoreAside();
         pear.start(released);
         awaitTogether();
         awaitWrites();
         restart(pear, CURRENT);
-        restart(plum, CURRENT);
         stopWriting();
         assertNothingIsLost("one node went back and forth");
 
