@@ -45,7 +45,8 @@ final class InterfaceAddresses {
             return new ClusterException(
                     Code.QUEUE_FULL,
                     where + "the system is out of file descriptors or memory ("
-                            + root(cause).getMessage() + "); raise the limit of open files (ulimit -n) or free memory",
+                            + SocketErrors.root(cause).getMessage()
+                            + "); raise the limit of open files (ulimit -n) or free memory",
                     cause);
         if (SocketErrors.isBusy(cause))
             return new ClusterException(
@@ -71,12 +72,6 @@ final class InterfaceAddresses {
 
     static String text(InetSocketAddress address) {
         return address.getAddress().getHostAddress() + " port " + address.getPort();
-    }
-
-    static Throwable root(Throwable cause) {
-        Throwable root = cause;
-        while (root.getCause() != null) root = root.getCause();
-        return root;
     }
 
     /**

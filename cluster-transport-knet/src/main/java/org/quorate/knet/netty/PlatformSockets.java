@@ -18,7 +18,7 @@ final class PlatformSockets {
     }
 
     private static void warn(Throwable unavailable) {
-        Throwable cause = InterfaceAddresses.root(unavailable);
+        Throwable cause = SocketErrors.root(unavailable);
         log.warn(
                 "cannot load Netty's native library for epoll ({}), so Java NIO is used, which needs more CPU time. {}",
                 cause.toString(),

@@ -34,9 +34,15 @@ final class SocketErrors {
 
     private SocketErrors() {}
 
+    static Throwable root(Throwable cause) {
+        Throwable root = cause;
+        while (root.getCause() != null) root = root.getCause();
+        return root;
+    }
+
     /** Returns the error number, or 0 if there is none. */
     private static int number(Throwable failure) {
-        return InterfaceAddresses.root(failure) instanceof NativeIoException error ? -error.expectedErr() : 0;
+        return root(failure) instanceof NativeIoException error ? -error.expectedErr() : 0;
     }
 
     /** Returns whether another socket has the port. */
@@ -48,7 +54,7 @@ final class SocketErrors {
     static boolean isShortage(Throwable failure) {
         if (failure instanceof OutOfMemoryError || SHORTAGES.contains(number(failure))) return true;
         // The JDK could not even create a socket. It reports a missing protocol family by another class.
-        return failure instanceof ChannelException && InterfaceAddresses.root(failure) instanceof SocketException;
+        return failure instanceof ChannelException && root(failure) instanceof SocketException;
     }
 
     /** Returns the reason that the network reports, or null for other errors. See also {@link #hasNoRoute}. */
