@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.CertificateReport;
 import org.quorate.ChangeException;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
@@ -117,7 +118,9 @@ class ChangeCommandsTest {
                 CompletableFuture.completedFuture(new ConfigComparison(6, 7, List.of("pear has version 5"), ""));
             case "createJoinToken", "createReplacementToken" -> CompletableFuture.completedFuture("AAAA-BBBB");
             case "setJoinPassword" -> CompletableFuture.completedFuture(null);
-            case "renewCertificate" -> CompletableFuture.completedFuture(Instant.parse("2028-01-02T10:20:30Z"));
+            case "updateCertificates" ->
+                CompletableFuture.completedFuture(
+                        new CertificateReport(false, true, Instant.parse("2028-01-02T10:20:30Z"), "AB"));
             default -> {
                 options.progress().accept(new Progress("ASKING", "asking all members", 0.1));
                 yield CompletableFuture.completedFuture(options.isDryRun() ? dryRun : REPORT);
@@ -253,7 +256,7 @@ class ChangeCommandsTest {
     @Test
     void renewsTheCertificate() {
         assertThat(run("updatecerts --force")).isZero();
-        assertThat(calls).containsExactly("renewCertificate[] forced 30");
+        assertThat(calls).containsExactly("updateCertificates[] forced 30");
         assertThat(out.toString()).isEqualTo("The certificate of this node is valid until 2028-01-02T10:20:30Z.\n");
     }
 
