@@ -78,7 +78,9 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
     }
 
     private static boolean isOfCluster(String path) {
-        return (path + "/").startsWith(ClusterStore.CLUSTER + "/") || path.startsWith(BELOW_TEMPORARY);
+        return path.equals(ClusterStore.CLUSTER)
+                || path.startsWith(ClusterStore.CLUSTER + "/")
+                || path.startsWith(BELOW_TEMPORARY);
     }
 
     /**

@@ -194,10 +194,7 @@ public final class TreeEdit {
     }
 
     private static Refused full(String size, long limit) {
-        return new Refused(
-                Code.STORE_FULL,
-                "",
-                "the store would have " + size + "; the limit is " + limit + ". Delete entries to make room");
+        return new Refused(Code.STORE_FULL, "", "the store would have " + size + "; the limit is " + limit);
     }
 
     private @Nullable Refused perform(Operation operation) {
