@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.replica.LogEntry;
@@ -176,12 +177,13 @@ final class OpenFiles {
         long generation = journal.generation() + 1;
         journal.begin(generation);
         LogChange all = takeJournaled(change);
-        Tree before = savedTree;
+        // the thread must not keep the former values while it waits for the disk
+        AtomicReference<Tree> before = new AtomicReference<>(savedTree);
         savedTree = tree;
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable transaction = () -> {
             try {
-                long transactions = session.write(all, before, tree, generation);
+                long transactions = session.write(all, before.getAndSet(Tree.EMPTY), tree, generation);
                 mark.change(former -> former.withTransactions(transactions, former.hasStore()));
                 done.complete(null);
             } catch (Throwable failed) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.core.store.tree.Digest;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeBuilder;
 import org.quorate.core.store.tree.TreeEntry;
@@ -61,15 +62,14 @@ final class TreeTable {
 
     /** Writes the differences between {@code before}, which the table contains, and {@code after}. */
     void write(Tree before, Tree after) throws SQLException {
-        Map<Long, TreeEntry> removed = new HashMap<>();
+        Map<Long, Digest> removed = new HashMap<>(); // not the entries: their values are garbage from here on
         SortedMap<Long, TreeEntry> written = new TreeMap<>(); // SQLite appends faster than it inserts
         Tree.compare(before, after, "", (old, now) -> {
-            if (old != null) removed.put(old.id(), old);
+            if (old != null) removed.put(old.id(), old.digest());
             if (now != null) written.put(now.id(), now);
         });
         for (TreeEntry entry : written.values()) {
-            TreeEntry old = removed.remove(entry.id());
-            if (old == null || !old.digest().equals(entry.digest())) put(entry, entry.name());
+            if (!entry.digest().equals(removed.remove(entry.id()))) put(entry, entry.name());
         }
         for (long id : removed.keySet()) {
             delete.setLong(1, id);
