@@ -65,7 +65,7 @@ final class IcmpCheck {
         if (sentAtNanos > trialSentAt) passesFirewalls = false;
     }
 
-    /** Forgets all trials, because the link went down or up. */
+    /** Forgets all trials, because the link went down. */
     void forgetTrials() {
         passesFirewalls = false;
         trialSentAt = NONE;

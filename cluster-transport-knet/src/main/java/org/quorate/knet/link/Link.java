@@ -172,7 +172,9 @@ final class Link implements LinkEffect.Host {
         if (icmpCheck.answersTrial(sentAtNanos)) return true;
         if (!health.pongReceived(nowNanos, sentAtNanos, config)) return false;
         icmpCheck.answered(sentAtNanos);
+        boolean wasUp = monitor.up();
         monitor(nowNanos, new LinkMonitor.Pong(sentAtNanos));
+        if (!wasUp) sendIcmpTrialIfDue(); // so that errors count from the moment the link is up
         return true;
     }
 
@@ -336,14 +338,14 @@ final class Link implements LinkEffect.Host {
 
     @Override
     public void sendPing(long sentAtNanos) {
-        sendIcmpTrialIfDue();
+        if (monitor.up()) sendIcmpTrialIfDue();
         health.pingSent(sentAtNanos);
         owner.sendPing(this, sentAtNanos);
     }
 
     /** Its time is just before that of the other pings of this instant, whose answers then show whether it failed. */
     private void sendIcmpTrialIfDue() {
-        if (monitor.up() && icmpCheck.takeTrial(now - 1)) owner.sendIcmpTrial(this, now - 1);
+        if (icmpCheck.takeTrial(now - 1)) owner.sendIcmpTrial(this, now - 1);
     }
 
     @Override
@@ -361,8 +363,7 @@ final class Link implements LinkEffect.Host {
         boolean diagnosed = judge();
         owner.upChanged(this);
         if (diagnosed) owner.diagnosed(this);
-        icmpCheck.forgetTrials();
-        sendIcmpTrialIfDue();
+        if (!up) icmpCheck.forgetTrials();
     }
 
     @Override

@@ -133,6 +133,22 @@ class IcmpCheckTest {
     }
 
     @Test
+    void reportsCountFromTheMomentTheLinkIsUp() {
+        ChangeLab.Node one = lab.new Node(1, settings(1, OWN, OTHER)) {
+            @Override
+            public void sendIcmpCheck(int local, InetSocketAddress peer, ByteBuffer sealed) {
+                datagram(local, peer, sealed);
+            }
+        };
+        lab.new Node(2, settings(2, OTHER, OWN));
+        for (int millis = 0; millis < 5000 && !one.links().get(0).isUp(); millis++) lab.run(1);
+        lab.kill(2);
+        lab.run(650);
+        report(one, OWN.getAddress(), OTHER);
+        assertThat(one.taken()).anyMatch(said -> said.contains("no process listens"));
+    }
+
+    @Test
     void aNewFirewallRuleIsNoticedWithinSeconds() {
         ChangeLab.Node one = pair();
         firewall = UnreachableReason.PORT_CLOSED;
