@@ -139,7 +139,9 @@ final class MessageOrder {
      */
     List<Mcast> heldAbove(int low) {
         List<Mcast> held = new ArrayList<>();
-        for (int seq = low + 1; savedHigh - seq >= 0; seq++) {
+        // a peer names the lower end, so it can be far outside the window
+        int first = savedHigh - low > MessageWindow.SIZE ? regular.released() + 1 : low + 1;
+        for (int seq = first; savedHigh - seq >= 0; seq++) {
             Mcast message = regular.get(seq);
             if (message != null && message.packet().length <= MAX_RECOVERABLE_BYTES) held.add(message);
         }
