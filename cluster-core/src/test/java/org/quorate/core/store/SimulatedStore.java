@@ -103,7 +103,7 @@ final class SimulatedStore {
 
     /** Checks the result of the run. */
     void finish() {
-        if (life != null) life.client.checkEphemeral(tree, id);
+        if (life != null) life.client.checkEphemeral(life.data.tree(), id);
     }
 
     long applied() {
