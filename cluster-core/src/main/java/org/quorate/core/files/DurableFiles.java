@@ -47,10 +47,13 @@ public final class DurableFiles {
     /** Creates {@code wanted} and the missing directories above it, and forces each new entry to disk. */
     public void createDirectories(Path wanted) throws IOException {
         if (Files.isDirectory(wanted)) return;
-        if (Files.exists(wanted)) throw new FileAlreadyExistsException(wanted.toString());
         Path parent = parentOf(wanted);
         createDirectories(parent);
-        disk.createDirectory(wanted);
+        try {
+            disk.createDirectory(wanted);
+        } catch (FileAlreadyExistsException exists) {
+            if (!Files.isDirectory(wanted)) throw exists; // otherwise another node was faster
+        }
         disk.force(parent);
     }
 
