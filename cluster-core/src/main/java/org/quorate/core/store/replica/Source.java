@@ -20,6 +20,8 @@ final class Source {
     private final Transfers transfers;
     /** The newest rules that each replica of the view knows. */
     private final Map<UUID, Integer> known = new HashMap<>();
+    /** The newest rules that all of them know. */
+    private int common;
     /** Replicas that receive nothing until the rules have fallen. */
     private final List<Report> held = new ArrayList<>();
     /** The number of the last change of the rules that was proposed in this view. */
@@ -28,12 +30,14 @@ final class Source {
     Source(Replica replica, Agreement agreement) {
         this.replica = replica;
         this.agreement = agreement;
+        common = replica.limits.rules();
         transfers = new Transfers(replica.limits.pieceBytes());
     }
 
     /** A replica has reported, and knows the rules up to this version. */
     void knows(UUID other, int rules) {
         known.put(other, rules);
+        common = Math.min(common, rules);
     }
 
     /** Begins to send what the replica with this report lacks. */
@@ -103,8 +107,6 @@ final class Source {
     Optional<Request> nextRules() {
         long last = replica.applied.lastNumber(Rules.REPLICA);
         if (proposed > last) return Optional.empty();
-        int common = replica.limits.rules();
-        for (int each : known.values()) common = Math.min(common, each);
         if (common == Rules.of(last) || (common > Rules.of(last) && !hasEverybodyReported())) return Optional.empty();
         Request change = Rules.entry(last, common, replica.node);
         proposed = change.number();

@@ -21,6 +21,7 @@ public record Digest(long a, long b, long c, long d) {
     /** Length of {@link #bytes}. */
     public static final int BYTES = 32;
 
+    private static final MessageDigest UNUSED = newSha256();
     private static final byte DIRECTORY = 4;
     private static final byte FILE = 8;
     private static final int HEADER_BYTES = 37;
@@ -52,7 +53,16 @@ public record Digest(long a, long b, long c, long d) {
         return new Digest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
+    /** Copying an instance is cheaper than asking the providers for one. */
     static MessageDigest sha256() {
+        try {
+            return (MessageDigest) UNUSED.clone();
+        } catch (CloneNotSupportedException otherProvider) {
+            return newSha256();
+        }
+    }
+
+    private static MessageDigest newSha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException missing) {
@@ -62,10 +72,14 @@ public record Digest(long a, long b, long c, long d) {
 
     /** Returns the sum modulo 2^256. */
     Digest plus(Digest other) {
-        long sumD = d + other.d;
-        long sumC = c + other.c + carry(d, other.d, sumD);
-        long sumB = b + other.b + carry(c, other.c, sumC);
-        return new Digest(a + other.a + carry(b, other.b, sumB), sumB, sumC, sumD);
+        return sum(other.a, other.b, other.c, other.d, 0);
+    }
+
+    private Digest sum(long otherA, long otherB, long otherC, long otherD, int carry) {
+        long sumD = d + otherD + carry;
+        long sumC = c + otherC + carry(d, otherD, sumD);
+        long sumB = b + otherB + carry(c, otherC, sumC);
+        return new Digest(a + otherA + carry(b, otherB, sumB), sumB, sumC, sumD);
     }
 
     /** Returns the carry of an addition: 1 if the highest bit of both numbers, or of one but not the sum, is set. */
@@ -75,7 +89,7 @@ public record Digest(long a, long b, long c, long d) {
 
     /** Returns the difference modulo 2^256. */
     Digest minus(Digest other) {
-        return plus(new Digest(~other.a, ~other.b, ~other.c, ~other.d)).plus(new Digest(0, 0, 0, 1));
+        return sum(~other.a, ~other.b, ~other.c, ~other.d, 1);
     }
 
     /** Returns the 32 bytes, highest first. */

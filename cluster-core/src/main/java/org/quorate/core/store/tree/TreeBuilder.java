@@ -88,7 +88,11 @@ public final class TreeBuilder {
      * come from {@link #lift}.
      */
     void put(String path, Inode entry) {
-        Inode old = find(path);
+        replace(path, find(path), entry);
+    }
+
+    /** Like {@link #put}, for a caller that has found the {@code old} entry of this path. */
+    void replace(String path, @Nullable Inode old, Inode entry) {
         if (old != null) subtractAll(old);
         count(entry, true);
         root = change(root, path, 0, entry, true);

@@ -210,7 +210,7 @@ public final class TreeEdit {
         Inode old = tree.find(path);
         if (old == null) return create(path, value);
         if (old.isDirectory()) return refused(Code.CONFLICT, path, "is a directory");
-        tree.put(path, Inode.of(path, old.id, old.parent, version, writer, seconds, value));
+        tree.replace(path, old, Inode.of(path, old.id, old.parent, version, writer, seconds, value));
         return null;
     }
 
