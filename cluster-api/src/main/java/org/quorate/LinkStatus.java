@@ -49,7 +49,8 @@ public record LinkStatus(
      * @param sent pings since the link was created
      * @param answered answered pings, including late answers
      * @param lost pings without an answer
-     * @param recentLoss share of recent pings that were lost, 0 to 1; empty if unknown
+     * @param recentLoss share of recent pings that were lost, 0 to 1, counted anew when the link comes up; empty if
+     *     unknown
      * @param lastPong age of the last answer; empty if there was none since the link was created or went down
      * @param lastPing age of the peer's last ping; empty if there was none
      * @param latency round-trip times; empty before the first answer

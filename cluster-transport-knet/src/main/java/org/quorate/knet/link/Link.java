@@ -444,10 +444,15 @@ final class Link implements LinkEffect.Host {
                 health.pings.sent(),
                 health.pings.answered(),
                 health.pings.lost(nowNanos - config.pingTimeout().toNanos()),
-                health.recentLoss(nowNanos, config, 0).share(),
+                recentLoss(nowNanos).share(),
                 lastPong < 0 ? Optional.empty() : Optional.of(age(nowNanos, lastPong)),
                 lastReceived < 0 ? Optional.empty() : Optional.of(age(nowNanos, lastReceived)),
                 health.pings.latency(monitor.latency()));
+    }
+
+    /** The pings of an outage say nothing about a link that is up again. */
+    private PingLog.Loss recentLoss(long nowNanos) {
+        return health.recentLoss(nowNanos, config, monitor.up() ? sinceNanos : 0);
     }
 
     private Mtu mtu() {
@@ -469,7 +474,7 @@ final class Link implements LinkEffect.Host {
                 LinkMessages.text(config.address()),
                 health.unanswered(),
                 monitor.pongsMissing(),
-                health.recentLoss(nowNanos, config, monitor.up() ? sinceNanos : 0),
+                recentLoss(nowNanos),
                 health.refusal(),
                 ownSockets.problem(local),
                 carriers == 0 ? -1 : Integer.numberOfTrailingZeros(carriers),

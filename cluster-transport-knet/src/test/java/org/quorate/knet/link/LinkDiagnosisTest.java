@@ -134,6 +134,18 @@ class LinkDiagnosisTest {
     }
 
     @Test
+    void thePingsOfAnOutageAreNoRecentLossOnceTheLinkIsUp() {
+        Node one = lab.startAll(2, LinkMode.PASSIVE, 1).get(0);
+        lab.run(5000);
+        lab.lost = flight -> true;
+        lab.run(60_000);
+        assertThat(link(one, 0).heartbeats().recentLoss().orElseThrow()).isGreaterThan(0.5);
+        lab.lost = flight -> false;
+        lab.run(6000);
+        assertThat(link(one, 0).heartbeats().recentLoss()).hasValue(0.0);
+    }
+
+    @Test
     void anotherKeyIsNamedAsTheReasonOfTheSilence() {
         Node one = lab.start(1, sealed(settings(1, LinkMode.PASSIVE, 1, peer(2, 1)), 1));
         lab.start(2, sealed(settings(2, LinkMode.PASSIVE, 1, peer(1, 1)), 2));
