@@ -5,6 +5,9 @@ public final class AdminException extends RuntimeException {
     /** The {@link #reason} if the agent ended a stream because its client read too slowly. */
     public static final String MESSAGES_LOST = "MESSAGES_LOST";
 
+    /** The {@link #reason} if a field of the request is missing, misspelt or of the wrong type. */
+    public static final String INVALID = "INVALID";
+
     private static final long serialVersionUID = 1L;
 
     private final String reason;

@@ -130,7 +130,7 @@ final class AdminSession {
         int got = channel.read(request);
         int lineEnd = lineEnd(begin);
         if (lineEnd >= 0) {
-            ask(new String(request.array(), 0, lineEnd, StandardCharsets.UTF_8));
+            ask(ByteBuffer.wrap(request.array(), 0, lineEnd));
         } else if (got < 0) {
             end();
         } else if (request.position() >= MAX_REQUEST_BYTES) {
@@ -158,7 +158,7 @@ final class AdminSession {
         return -1;
     }
 
-    private void ask(String line) {
+    private void ask(ByteBuffer line) {
         asked = true;
         renewDeadline();
         try {

@@ -116,7 +116,13 @@ public final class AgentCommands {
         if (command == null)
             throw new AdminException(
                     "unknown command '" + name + "'; the agent accepts " + String.join(", ", commands.keySet()));
+        check(name, request.body());
         command.accept(request);
+    }
+
+    /** Throws an {@link AdminException} if a field of a request is missing, misspelt or of the wrong type. */
+    public static void check(String command, JsonObject fields) {
+        RequestShapes.check(command, fields);
     }
 
     /** Runs {@code command}, if necessary when the node has started. */

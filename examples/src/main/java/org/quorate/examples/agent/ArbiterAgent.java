@@ -21,6 +21,7 @@ public final class ArbiterAgent implements AutoCloseable {
     }
 
     private static void answer(Arbiter arbiter, AdminRequest request) {
+        RequestShapes.check(request.text("command"), request.body());
         switch (request.text("command")) {
             case "qnetd status" -> request.succeed(ArbiterReport.of(arbiter.status()));
             case "qnetd token" ->

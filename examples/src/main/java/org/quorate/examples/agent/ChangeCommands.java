@@ -227,8 +227,11 @@ final class ChangeCommands {
     /** Reads {@code force}, {@code dryRun}, {@code ifVersion}, {@code prepared} and {@code timeoutMillis}. */
     static ChangeOptions options(AdminRequest request) {
         TreeSet<NodeId> prepared = new TreeSet<>();
-        for (JsonObject each : request.body().objects("prepared"))
-            prepared.add(NodeId.of((int) each.number("node").orElse(0)));
+        for (JsonObject each : request.body().objects("prepared")) {
+            long id = each.number("node").orElse(0);
+            if (id != (int) id) throw new AdminException("the node id in 'prepared' is out of range: " + id);
+            prepared.add(NodeId.of((int) id));
+        }
         ChangeOptions options = ChangeOptions.DEFAULT
                 .prepared(prepared)
                 .timeout(request.timeout(ChangeOptions.DEFAULT.timeout().toMillis(), MAX_TIMEOUT_MILLIS))

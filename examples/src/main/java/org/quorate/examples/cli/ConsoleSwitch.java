@@ -56,9 +56,11 @@ final class ConsoleSwitch {
             turnOff();
             return JsonObject.withSchema().put("text", "The console is off.\n");
         }
+        long wanted = request.number("port").orElse(0);
+        if (wanted < 0 || wanted > 65_535)
+            throw new AdminException("the port is " + wanted + " but must be 0 to 65535");
         if (console == null) console = start(agent, dataDir, request.number("port"));
         URI link = console.loginLink(request.isTrue("readOnly") ? Role.VIEWER : Role.ADMIN);
-        long wanted = request.number("port").orElse(0);
         if (wanted != 0 && wanted != link.getPort())
             throw new AdminException(
                     "the console already runs on port " + link.getPort() + "; stop it with 'quorate console --off'");

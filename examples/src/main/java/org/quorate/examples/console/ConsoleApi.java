@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.json.JsonShape;
 
 /** Checks host, origin, session and role of a request, and passes it to its route. Thread-safe; blocks. */
 final class ConsoleApi {
@@ -100,7 +101,7 @@ final class ConsoleApi {
     }
 
     private Response logIn(Request request) {
-        JsonObject body = request.json();
+        JsonObject body = request.json(JsonShape.EMPTY.optional(JsonShape.Type.TEXT, "linkToken", "password"));
         Sessions.Login login = body.text("linkToken")
                 .map(sessions::withLink)
                 .orElseGet(() -> sessions.withPassword(body.text("password").orElse(""), request.client()));

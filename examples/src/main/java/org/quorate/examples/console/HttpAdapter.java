@@ -1,12 +1,11 @@
 package org.quorate.examples.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsExchange;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 
@@ -64,7 +63,7 @@ final class HttpAdapter implements HttpHandler {
                 uri.getRawPath().substring(exchange.getHttpContext().getPath().length() - 1),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""),
                 name -> Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst(name), ""),
-                new String(body, UTF_8),
+                ByteBuffer.wrap(body),
                 exchange.getRemoteAddress().getAddress().getHostAddress(),
                 exchange.getLocalAddress().getAddress(),
                 exchange instanceof HttpsExchange));

@@ -54,7 +54,7 @@ final class HttpProblem extends RuntimeException {
         return switch (code) {
             case "NOT_FOUND" -> 404;
             case "CONFLICT" -> 412;
-            case "JOIN_INFO_INVALID", "NAME_INVALID", "CONFIGURATION_INVALID" -> 422;
+            case AdminException.INVALID, "JOIN_INFO_INVALID", "NAME_INVALID", "CONFIGURATION_INVALID" -> 422;
             case "READ_ONLY", "QUEUE_FULL", "TIMEOUT", "OUTCOME_UNKNOWN", "CLOSED" -> 503;
             default -> 409;
         };

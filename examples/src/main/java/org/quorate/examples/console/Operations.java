@@ -52,12 +52,14 @@ final class Operations {
     /** Makes a change and waits for its answer. */
     JsonObject perform(String command, String title, Call call) {
         refuseDryRun(call);
+        AgentCommands.check(command, call.fields());
         return await(logged(command, title, call, line -> {}));
     }
 
     /** Begins a change, whose progress all pages receive. */
     Response start(String command, String title, Call call) {
         refuseDryRun(call);
+        AgentCommands.check(command, call.fields());
         JsonObject operation = new JsonObject().put("title", title(title, call));
         String id = add(operation);
         logged(command, title, call, line -> progress(operation, line)).whenComplete((report, failure) -> {

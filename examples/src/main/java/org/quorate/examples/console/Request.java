@@ -1,11 +1,13 @@
 package org.quorate.examples.console;
 
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.quorate.examples.json.JsonFormatException;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.json.JsonShape;
 
 /**
  * An HTTP request.
@@ -20,7 +22,7 @@ record Request(
         String path,
         String query,
         UnaryOperator<String> headers,
-        String body,
+        ByteBuffer body,
         String client,
         InetAddress local,
         boolean isTls) {
@@ -58,10 +60,19 @@ record Request(
 
     JsonObject json() {
         try {
-            return body.isEmpty() ? new JsonObject() : JsonObject.parse(body);
+            return body.hasRemaining() ? JsonObject.parse(body.duplicate()) : new JsonObject();
         } catch (JsonFormatException invalid) {
             throw HttpProblem.invalid("the request is invalid: " + invalid.getMessage());
         }
+    }
+
+    /** Returns the body, and refuses one that does not have {@code shape}. */
+    JsonObject json(JsonShape shape) {
+        JsonObject json = json();
+        shape.problem(json).ifPresent(problem -> {
+            throw HttpProblem.invalid(problem);
+        });
+        return json;
     }
 
     private static String valueIn(String[] pairs, String name) {

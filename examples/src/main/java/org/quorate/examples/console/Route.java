@@ -1,8 +1,11 @@
 package org.quorate.examples.console;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.function.Function;
 import org.quorate.examples.json.JsonObject;
@@ -26,11 +29,20 @@ record Route(String pattern, Role role, Function<Call, Response> handler) {
         for (int i = 0; i < wanted.length; i++) {
             if (wanted[i].equals("{link}") && given[i].matches("\\d")) fields.put("link", Long.parseLong(given[i]));
             else if (wanted[i].startsWith("{"))
-                fields.put(
-                        wanted[i].substring(1, wanted[i].length() - 1),
-                        URLDecoder.decode(given[i].replace("+", "%2B"), UTF_8));
+                fields.put(wanted[i].substring(1, wanted[i].length() - 1), decode(given[i]));
             else if (!wanted[i].equals(given[i])) return Optional.empty();
         }
         return Optional.of(fields);
+    }
+
+    /** The server has turned each byte of the path into one character. */
+    private static String decode(String segment) {
+        byte[] bytes =
+                URLDecoder.decode(segment.replace("+", "%2B"), ISO_8859_1).getBytes(ISO_8859_1);
+        try {
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException invalid) {
+            throw HttpProblem.invalid("'" + segment + "' in the path is not percent-encoded UTF-8");
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import org.quorate.JoinInfo;
 import org.quorate.examples.console.Route.Call;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.json.JsonShape;
 import org.quorate.examples.status.ConfigJson;
 
 /** The operations on the cluster. Most execute a command of the agent, with the same fields and the same answer. */
@@ -123,7 +124,8 @@ final class Routes {
     }
 
     private static JsonObject inspect(Call call) {
-        JoinInfo info = JoinInfo.parse(call.fields().text("text").orElse(""));
+        JsonObject body = call.request().json(JsonShape.EMPTY.required(JsonShape.Type.TEXT, "text"));
+        JoinInfo info = JoinInfo.parse(body.text("text").orElseThrow());
         return ConfigJson.joinInfo(info)
                 .put("addresses", ThisHost.addresses(info.links().values()));
     }

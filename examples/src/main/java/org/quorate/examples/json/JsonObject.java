@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,10 @@ public final class JsonObject {
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+    /** Where the parser's messages speak of its own classes and settings. */
+    private static final Pattern PARSER_DETAILS = Pattern.compile(
+            "(?s) \\((start marker|for \\w+ starting) at .*|, from `[^`]*`|: enable `.*| \\(not recognized as .*");
+
     private static final DateTimeFormatter ISO_MILLIS =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
@@ -64,9 +69,19 @@ public final class JsonObject {
             if (in.nextToken() != null) throw new JsonFormatException("there is text after the JSON object");
             return object;
         } catch (JsonProcessingException e) {
-            throw new JsonFormatException("it is not valid JSON: " + e.getOriginalMessage());
+            throw new JsonFormatException("it is not valid JSON: "
+                    + PARSER_DETAILS.matcher(e.getOriginalMessage()).replaceAll(""));
         } catch (IOException e) {
             throw new UncheckedIOException(e); // a text in memory does not fail
+        }
+    }
+
+    /** Like {@link #parse(String)}; also refuses bytes that are not UTF-8. */
+    public static JsonObject parse(ByteBuffer bytes) throws JsonFormatException {
+        try {
+            return parse(StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
+        } catch (CharacterCodingException invalid) {
+            throw new JsonFormatException("byte " + (bytes.position() + 1) + " is not UTF-8; convert the text");
         }
     }
 
@@ -214,6 +229,15 @@ public final class JsonObject {
     /** Returns whether a field exists, even if it is null. */
     public boolean has(String name) {
         return fields.containsKey(name);
+    }
+
+    List<String> names() {
+        return List.copyOf(fields.keySet());
+    }
+
+    @Nullable
+    Object value(String name) {
+        return fields.get(name);
     }
 
     /** Returns the JSON text on one line, without a line end. */

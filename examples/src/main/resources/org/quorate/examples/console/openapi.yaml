@@ -6,7 +6,8 @@ info:
     Where a summary names a command, the answer is what that command prints with --json. Tags name the required role.
     Every method but GET needs the headers X-Quorate (any value at login) and Origin (that of the console). Values in
     paths are percent-encoded, including slashes. Changes that have a dry run also accept the fields `force`,
-    `timeoutMillis`, and `prepared`, a list of objects with the id `node`.
+    `timeoutMillis`, and `prepared`, a list of objects with the id `node`. A body must be UTF-8. A field of the wrong
+    type, and an unknown field in place of an expected one, are refused with 422.
 servers: [{url: api/v1}]
 security: [{cookie: [], key: []}]
 
@@ -25,7 +26,9 @@ components:
     ifMatch: &ifMatch {name: If-Match, in: header, description: Version to change, schema: {type: string}}
   schemas:
     Links: &links {type: array, items: {properties: {link: {type: integer}, address: {type: string}}}}
-    Addresses: &addresses {type: array, items: {properties: {node: {type: string}, address: {type: string}}}}
+    Addresses: &addresses
+      type: array
+      items: {required: [node, address], properties: {node: {type: string}, address: {type: string}}}
   responses:
     Answer: &answer {description: The result, content: {application/json: {schema: {type: object}}}}
     Operation: &operation
@@ -84,6 +87,7 @@ paths:
         content:
           application/json:
             schema:
+              required: [name]
               properties:
                 name: {type: string}
                 nodeName: {type: string}
@@ -99,6 +103,7 @@ paths:
         content:
           application/json:
             schema:
+              anyOf: [{required: [info]}, {required: [address]}]
               properties:
                 info: {type: string}
                 address: {type: string}
@@ -128,7 +133,7 @@ paths:
       summary: quorate expected
       tags: [admin]
       requestBody:
-        content: {application/json: {schema: {properties: {votes: {type: integer}}}}}
+        content: {application/json: {schema: {required: [votes], properties: {votes: {type: integer}}}}}
       responses: {"200": *answer, default: *problem}
   /quorum/waiting:
     delete:
@@ -141,7 +146,7 @@ paths:
       tags: [admin]
       parameters: [*node, *dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {votes: {type: integer}}}}}
+        content: {application/json: {schema: {required: [votes], properties: {votes: {type: integer}}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
     delete:
       summary: quorate delnode
@@ -154,7 +159,7 @@ paths:
       tags: [admin]
       parameters: [*node]
       requestBody:
-        content: {application/json: {schema: {properties: {"on": {type: boolean}}}}}
+        content: {application/json: {schema: {properties: {"on": {type: boolean, default: false}}}}}
       responses: {"202": *operation, default: *problem}
   /links/{link}:
     put:
@@ -162,14 +167,14 @@ paths:
       tags: [admin]
       parameters: [*link, *dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {addresses: *addresses}}}}
+        content: {application/json: {schema: {required: [addresses], properties: {addresses: *addresses}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
     patch:
       summary: quorate link priority
       tags: [admin]
       parameters: [*link, *dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {priority: {type: integer}}}}}
+        content: {application/json: {schema: {required: [priority], properties: {priority: {type: integer}}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
     delete:
       summary: quorate link remove
@@ -182,7 +187,7 @@ paths:
       tags: [admin]
       parameters: [*link, *node, *dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {address: {type: string}}}}}
+        content: {application/json: {schema: {required: [address], properties: {address: {type: string}}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
   /config:
     get:
@@ -195,7 +200,7 @@ paths:
       tags: [admin]
       parameters: [*dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {millis: {type: integer}}}}}
+        content: {application/json: {schema: {required: [millis], properties: {millis: {type: integer}}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
   /config/coefficient:
     put:
@@ -203,7 +208,7 @@ paths:
       tags: [admin]
       parameters: [*dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {millis: {type: integer}}}}}
+        content: {application/json: {schema: {required: [millis], properties: {millis: {type: integer}}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
   /config/crypto:
     put:
@@ -211,7 +216,9 @@ paths:
       tags: [admin]
       parameters: [*dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {cipher: {type: string}, hash: {type: string}}}}}
+        content:
+          application/json:
+            schema: {required: [cipher, hash], properties: {cipher: {type: string}, hash: {type: string}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
   /config/two-node:
     put:
@@ -219,7 +226,7 @@ paths:
       tags: [admin]
       parameters: [*dryRun, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {"on": {type: boolean}}}}}
+        content: {application/json: {schema: {properties: {"on": {type: boolean, default: false}}}}}
       responses: {"200": *preview, "202": *operation, default: *problem}
   /config/key-rotations:
     post:
@@ -242,14 +249,16 @@ paths:
       summary: quorate join-info inspect, and the addresses of this machine
       tags: [admin]
       requestBody:
-        content: {application/json: {schema: {properties: {text: {type: string}}}}}
+        content: {application/json: {schema: {required: [text], properties: {text: {type: string}}}}}
       responses: {"200": *answer, default: *problem}
   /join-tokens:
     post:
       summary: quorate join-token
       tags: [admin]
       requestBody:
-        content: {application/json: {schema: {properties: {seconds: {type: integer}, replace: {type: string}}}}}
+        content:
+          application/json:
+            schema: {required: [seconds], properties: {seconds: {type: integer}, replace: {type: string}}}
       responses: {"200": *answer, default: *problem}
   /join-password:
     put:
@@ -307,7 +316,11 @@ paths:
       tags: [admin]
       parameters: [*path, *ifMatch]
       requestBody:
-        content: {application/json: {schema: {properties: {text: {type: string}, base64: {type: string}}}}}
+        content:
+          application/json:
+            schema:
+              anyOf: [{required: [text]}, {required: [base64]}]
+              properties: {text: {type: string}, base64: {type: string}}
       responses: {"200": *answer, default: *problem}
     delete:
       summary: Deletes the version in If-Match
@@ -330,7 +343,7 @@ paths:
       tags: [admin]
       parameters: [*name]
       requestBody:
-        content: {application/json: {schema: {properties: {node: {type: string}}}}}
+        content: {application/json: {schema: {required: [node], properties: {node: {type: string}}}}}
       responses: {"202": *operation, default: *problem}
   /services/{name}/resets:
     post:
@@ -343,7 +356,7 @@ paths:
       summary: quorate services freeze
       tags: [admin]
       requestBody:
-        content: {application/json: {schema: {properties: {millis: {type: integer}}}}}
+        content: {application/json: {schema: {required: [millis], properties: {millis: {type: integer}}}}}
       responses: {"202": *operation, default: *problem}
     delete:
       summary: quorate services thaw

@@ -1,5 +1,6 @@
 package org.quorate.examples.console;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -232,6 +234,88 @@ class ConsoleApiTest {
         assertThat(admin.send("DELETE /nodes/fig", "{'dryRun':'true'}").status())
                 .isEqualTo(422);
         assertThat(admin.send("GET /operations").body()).isEqualTo("{\"operations\":[]}");
+    }
+
+    /** Returns the fields and types that openapi.yaml gives for the body of each operation that is not a GET. */
+    private static Map<String, Map<String, String>> describedBodies() throws IOException {
+        Map<String, Map<String, String>> bodies = new TreeMap<>();
+        String path = "";
+        Map<String, String> fields = new TreeMap<>();
+        String text = Assets.read("openapi.yaml");
+        Matcher found = Pattern.compile(
+                        "(?m)^  (/.*):$|^    (\\w+):$|\"?(\\w+)\"?: (?:\\{type: (\\w+)|\\*(links|addresses))")
+                .matcher(text.substring(text.indexOf("\npaths:")));
+        while (found.find()) {
+            if (found.group(1) != null) path = found.group(1);
+            else if (found.group(2) != null) {
+                fields = new TreeMap<>();
+                bodies.put(found.group(2).toUpperCase(Locale.ROOT) + " " + path, fields);
+            } else fields.put(found.group(3), found.group(4) == null ? "array" : found.group(4));
+        }
+        bodies.keySet().removeIf(route -> route.startsWith("GET"));
+        return bodies;
+    }
+
+    @Test
+    void everyChangingRouteRefusesWrongTypesAndMisspeltFields() throws IOException {
+        Map<String, String> right = Map.of("string", "'x'", "integer", "1", "boolean", "true", "array", "[]");
+        Map<String, List<String>> wrong = Map.of(
+                "string", List.of("1", "true", "['x']", "'\\ud800'"),
+                "integer", List.of("'1'", "1.5", "{}"),
+                "boolean", List.of("'true'", "1"),
+                "array", List.of("'x'", "{}", "[1]", "[{'address':1}]"));
+        int checked = 0;
+        for (var route : describedBodies().entrySet()) {
+            String request = route.getKey().replaceAll("\\{\\w+}", "1");
+            for (String field : route.getValue().keySet()) {
+                String type = route.getValue().get(field);
+                String others = route.getValue().entrySet().stream()
+                        .filter(each -> !each.getKey().equals(field))
+                        .map(each -> "'" + each.getKey() + "':" + right.get(each.getValue()) + ",")
+                        .collect(Collectors.joining());
+                for (String value : wrong.get(type))
+                    assertRefused(request, "{" + others + "'" + field + "':" + value + "}", "'" + field + "'");
+                assertRefused(request, "{" + others + "'" + field + "s':" + right.get(type) + "}", field + "s'");
+                checked++;
+            }
+            if (!request.contains("/sessions") && !request.contains("/inspect"))
+                assertRefused(request, "{'dry_run':true}", "'dry_run'");
+        }
+        assertThat(checked).isGreaterThan(30);
+        assertRefused("PUT /join-password", "{'secret':'long enough'}", "no text 'password'");
+        assertRefused("PUT /join-password", "{'password':null}", "is null");
+        assertRefused("DELETE /nodes/fig", "{'force':'true'}", "must be a boolean");
+        assertThat(admin.send("GET /operations").body()).isEqualTo("{\"operations\":[]}");
+    }
+
+    private void assertRefused(String request, String body, String evidence) throws IOException {
+        RawClient.Answer answer = admin.send(request, body);
+        assertThat(answer.status())
+                .as("%s %s: %s", request, body, answer.body())
+                .isEqualTo(422);
+        assertThat(answer.body()).as("%s %s", request, body).contains(evidence).doesNotContain("Exception");
+    }
+
+    @Test
+    void aCompleteRequestMayHaveUnknownFieldsAndNullOptions() throws IOException {
+        assertThat(admin.send("POST /join-tokens", "{'seconds':9,'replace':null,'comment':'for fig'}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(admin.send("PUT /join-password", "{}").body()).isEqualTo("{}");
+    }
+
+    @Test
+    void refusesWhatIsNotUtf8() throws IOException {
+        assertRefused("PUT /store/entries/caf%E9", "{'text':'1'}", "not percent-encoded UTF-8");
+        assertThat(admin.send("PUT /store/entries/caf%C3%A9", "{'text':'1'}").status())
+                .isEqualTo(200);
+        assertThat(node.store().get("caf\u00e9")).isPresent();
+        byte[] latin1 = "{\"text\":\"caf\u00e9\"}".getBytes(ISO_8859_1);
+        try (Socket socket = admin.begin("PUT /store/entries/latin", latin1)) {
+            assertThat(RawClient.status(socket)).isEqualTo(422);
+            assertThat(socket.getInputStream()).asString(UTF_8).contains("byte 13 is not UTF-8");
+        }
+        assertThat(node.store().get("latin")).isEmpty();
     }
 
     private void awaitAnswer(String request, String text) {

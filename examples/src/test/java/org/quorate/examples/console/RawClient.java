@@ -67,11 +67,16 @@ record RawClient(URI link, SocketFactory sockets, Map<String, String> headers) {
     }
 
     Socket begin(String request, String body) throws IOException {
+        return begin(request, body.replace('\'', '"').getBytes(UTF_8));
+    }
+
+    Socket begin(String request, byte[] body) throws IOException {
         StringBuilder text =
                 new StringBuilder(request.replace(" /", " " + link.getPath() + "api/v1/") + " HTTP/1.1\r\n");
         headers.forEach((name, value) -> text.append(name + ": " + value + "\r\n"));
-        return write(
-                text + "Connection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body.replace('\'', '"'));
+        Socket socket = write(text + "Connection: close\r\nContent-Length: " + body.length + "\r\n\r\n");
+        socket.getOutputStream().write(body);
+        return socket;
     }
 
     Socket write(String text) throws IOException {
