@@ -81,7 +81,7 @@ final class ChangeCommands {
             else if (Failures.cause(failure) instanceof ChangeException refused
                     && refused.configuration().isPresent())
                 request.fail(
-                        refused.getMessage() + "\nThe new corosync.conf would be:\n"
+                        Failures.message(refused) + "\nThe new corosync.conf would be:\n"
                                 + refused.configuration().get(),
                         Failures.reason(refused));
             else request.fail(failure);
