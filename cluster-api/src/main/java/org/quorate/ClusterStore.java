@@ -31,7 +31,8 @@ import java.util.concurrent.CompletableFuture;
  * follow within milliseconds, or when this node is connected again. {@link #latest} waits for them.
  *
  * <p><b>Values below {@link #EPHEMERAL}</b> disappear when the node that wrote them stops, fails or is cut off. So they
- * show which services are running, and where.
+ * show which services are running, and where. The directories that were created for them go with their last entry,
+ * unless they were named in {@link Transaction#createDirectory}.
  *
  * <p><b>Limits:</b> {@link Transaction#MAX_VALUE_BYTES} for a value, 16 MiB for all values, and 32,768 entries. The
  * store is kept in memory on all nodes. A full store still accepts deletions. A change or a read counts as waiting until

@@ -82,7 +82,10 @@ public final class Transaction {
         return put(path, utf8(text));
     }
 
-    /** Creates a directory at {@code path}, unless there is one. Only needed for directories without entries. */
+    /**
+     * Creates a directory at {@code path}, unless there is one. Only needed for directories without entries, and for
+     * those below {@link ClusterStore#EPHEMERAL} that have to outlast their values.
+     */
     public Transaction createDirectory(String path) {
         return with(new CreateDirectory(StorePath.entry(path)), utf8(path).length);
     }

@@ -94,6 +94,12 @@ final class ReplicatedTree implements StateMachine {
         rules = newRules;
     }
 
+    @Override
+    public void rulesRaised() {
+        Tree next = TreeEdit.afterFirstRules(tree);
+        if (next != tree) replace(next);
+    }
+
     private void changeLeases(long position, LogEntry.Request request, LeaseCommand command, long ticket) {
         Optional<Outcome.Refused> refusal = rules == Rules.FIRST
                 ? table.apply(position, request.timeMillis(), command)
@@ -122,7 +128,9 @@ final class ReplicatedTree implements StateMachine {
 
     @Override
     public void left(Set<NodeId> nodes) {
-        Tree without = TreeEdit.withoutEphemeral(tree, nodes);
+        Tree without = rules == Rules.FIRST
+                ? TreeEdit.withoutEphemeral(tree, nodes)
+                : TreeEdit.withoutEphemeralAndDirectories(tree, nodes);
         if (without != tree) replace(without);
     }
 

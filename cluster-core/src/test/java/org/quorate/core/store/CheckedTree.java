@@ -19,6 +19,12 @@ record CheckedTree(ReplicatedTree data, StoreTruth truth) implements StateMachin
     }
 
     @Override
+    public void rulesRaised() {
+        data.rulesRaised();
+        truth.restored(data.tree());
+    }
+
+    @Override
     public void left(Set<NodeId> nodes) {
         data.left(nodes);
     }

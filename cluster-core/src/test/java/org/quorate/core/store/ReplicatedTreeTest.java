@@ -120,7 +120,16 @@ class ReplicatedTreeTest {
     private static byte[] anyChange(RandomGenerator random, int rules) {
         List<String> paths = rules == Rules.FIRST
                 ? List.of("a", "a/b", "a/b/c", "ephemeral/€", "quorate/a")
-                : List.of("a", "a/b", "a/b/c", "ephemeral/€", "quorate/a", "quorate", Tree.LEASES, Tree.heldPath(1));
+                : List.of(
+                        "a",
+                        "a/b",
+                        "a/b/c",
+                        "ephemeral/€",
+                        "ephemeral/€/a/b",
+                        "quorate/a",
+                        "quorate",
+                        Tree.LEASES,
+                        Tree.heldPath(1));
         String path = paths.get(random.nextInt(paths.size()));
         String other = paths.get(random.nextInt(paths.size()));
         return TreeCommandCodec.encode(

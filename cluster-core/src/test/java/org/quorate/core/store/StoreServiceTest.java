@@ -199,6 +199,29 @@ class StoreServiceTest {
         }
     }
 
+    @Test
+    void theDirectoriesOfEphemeralValuesGoWithThemAlsoAfterARestart(@TempDir Path data) {
+        try (TestCluster cluster =
+                TestCluster.start(3, (number, builder) -> builder.dataDir(data.resolve("" + number)))) {
+            ClusterStore store = cluster.node(3).store();
+            store.commit(Transaction.begin().createDirectory("ephemeral/kept")).join();
+            Transaction workers = Transaction.begin().put("ephemeral/kept/1/address", "10.0.0.3");
+            for (int i = 0; i < 100; i++) workers = workers.put("ephemeral/workers/" + i + "/address", "10.0.0.3");
+            store.commit(workers).join();
+            cluster.kill(2);
+            cluster.restart(2);
+            assertThat(cluster.node(2).store().latest().join().list("ephemeral/workers"))
+                    .hasSize(100);
+
+            cluster.kill(3);
+
+            for (int number = 1; number <= 2; number++)
+                assertThat(cluster.node(number).store().latest().join().walk(ClusterStore.EPHEMERAL))
+                        .extracting(StoreEntry::path)
+                        .containsExactly("ephemeral/kept");
+        }
+    }
+
     private static void register(TestCluster cluster, int number) {
         String path = ClusterStore.EPHEMERAL + "/web/" + number;
         cluster.node(number).store().put(path, "http://node" + number).join();

@@ -59,9 +59,11 @@ final class AppliedState {
         long ticket = StateMachine.NO_TICKET;
         if (entry instanceof Request request) {
             if (request.number() <= lastNumber(request.replica())) return;
+            int former = rules();
             lastNumbers.put(request.replica(), request.number());
             if (Rules.isChange(request)) {
                 machine.useRules(rules());
+                if (rules() > former) machine.rulesRaised();
                 return;
             }
             ticket = tickets.applyAsLong(request);

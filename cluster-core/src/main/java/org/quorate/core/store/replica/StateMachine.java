@@ -25,6 +25,12 @@ public interface StateMachine {
      */
     default void useRules(int rules) {}
 
+    /**
+     * Called after {@link #useRules} if an entry has raised the rules. All replicas know the new ones then, so this may
+     * change the data.
+     */
+    default void rulesRaised() {}
+
     /** Removes what lasts only as long as its writer: these nodes have left, and may have returned since then. */
     void left(Set<NodeId> nodes);
 

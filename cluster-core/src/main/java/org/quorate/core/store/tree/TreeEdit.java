@@ -1,7 +1,9 @@
 package org.quorate.core.store.tree;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,6 +43,10 @@ public final class TreeEdit {
     private final int seconds;
     private TreeLimits limits;
     private int created;
+    /** Whether the second rules apply, which have {@link TransientDirectories}. */
+    private boolean isBounded;
+    /** The paths of ephemeral entries that were deleted or moved. */
+    private final List<String> vacated = new ArrayList<>();
 
     private TreeEdit(Tree before, int steps, int writer, int seconds) {
         this.before = before;
@@ -114,16 +120,38 @@ public final class TreeEdit {
 
     /** Returns the tree without the values below {@link ClusterStore#EPHEMERAL} that {@code nodes} have written. */
     public static Tree withoutEphemeral(Tree before, Set<NodeId> nodes) {
+        return withoutEphemeral(before, nodes, false);
+    }
+
+    /** Same, by the second rules of the log: also without the directories that existed only for these values. */
+    public static Tree withoutEphemeralAndDirectories(Tree before, Set<NodeId> nodes) {
+        return withoutEphemeral(before, nodes, true);
+    }
+
+    private static Tree withoutEphemeral(Tree before, Set<NodeId> nodes, boolean prunes) {
         TreeEntry ephemeral = before.entry(ClusterStore.EPHEMERAL);
         if (ephemeral == null) return before;
         TreeBuilder tree = new TreeBuilder(before);
         for (Iterator<TreeEntry> below = new TreeWalk(ephemeral); below.hasNext(); ) {
             TreeEntry entry = below.next();
-            if (!entry.isDirectory() && entry.writer().filter(nodes::contains).isPresent())
-                tree.remove(entry.path(), entry.inode());
+            if (entry.isDirectory() || entry.writer().filter(nodes::contains).isEmpty()) continue;
+            String path = entry.path();
+            tree.remove(path, entry.inode());
+            if (prunes) TransientDirectories.prune(tree, path);
         }
         if (tree.entries() == before.entries()) return before;
         return tree.build(before.version() + 1, 0, before.root().seconds(), before.limits());
+    }
+
+    /**
+     * Returns the tree with which the second rules begin. The first ones do not record that a user has asked for a
+     * directory that exists, so no directory is transient any more.
+     */
+    public static Tree afterFirstRules(Tree before) {
+        TreeBuilder tree = new TreeBuilder(before);
+        TransientDirectories.keepAll(before, tree, before.version() + 1);
+        Tree after = tree.build(before.version() + 1, 0, before.root().seconds(), before.limits());
+        return after.digest().equals(before.digest()) ? before : after;
     }
 
     private static Refused conflict(Condition condition, long found) {
@@ -151,12 +179,14 @@ public final class TreeEdit {
     }
 
     private Outcome performBounded(TreeCommand command, long leaseBytes) {
+        isBounded = true;
         for (Operation operation : command.operations()) {
             Refused refused = perform(operation);
             if (refused != null) return refused;
             if (tree.entries() > Math.max(limits.entries(), before.entries()) + MAX_PASSING_ENTRIES)
                 return full("at least " + tree.entries() + " entries", limits.entries());
         }
+        for (String path : vacated) TransientDirectories.prune(tree, path); // not before: later steps may name them
         Refused full = excess();
         if (full == null && tree.heapBytes() > Math.max(limits.heapBytes() - leaseBytes, before.heapBytes()))
             full = full(tree.heapBytes() + leaseBytes + " bytes of memory with its locks", limits.heapBytes());
@@ -199,7 +229,7 @@ public final class TreeEdit {
 
     private @Nullable Refused perform(Operation operation) {
         if (operation instanceof Put put) return put(put.path(), put.value());
-        if (operation instanceof CreateDirectory create) return createDirectory(create.path());
+        if (operation instanceof CreateDirectory create) return keepDirectory(create.path());
         if (operation instanceof Delete delete) return delete(delete.path());
         if (operation instanceof Move move) return move(move.from(), move.to());
         limits = ((SetLimits) operation).limits();
@@ -208,36 +238,59 @@ public final class TreeEdit {
 
     private @Nullable Refused put(String path, byte[] value) {
         Inode old = tree.find(path);
-        if (old == null) return create(path, value);
+        if (old == null) return create(path, value, isEphemeral(path));
         if (old.isDirectory()) return refused(Code.CONFLICT, path, "is a directory");
         tree.replace(path, old, Inode.of(path, old.id, old.parent, version, writer, seconds, value));
         return null;
     }
 
-    private @Nullable Refused createDirectory(String path) {
-        Inode old = tree.find(path);
-        if (old != null) return old.isDirectory() ? null : refused(Code.CONFLICT, path, "is not a directory");
-        return create(path, null);
+    private boolean isEphemeral(String path) {
+        return isBounded && TransientDirectories.isEphemeral(path);
     }
 
-    /** Creates an entry and the directories that it needs; {@code value} is null for a directory. */
-    private @Nullable Refused create(String path, byte @Nullable [] value) {
-        Refused refused = createDirectoryOf(path);
+    /** Creates a directory that a user has asked for. It stays when it is empty. */
+    private @Nullable Refused keepDirectory(String path) {
+        Inode old = tree.find(path);
+        if (isBounded && old != null && TransientDirectories.isMarked(old))
+            TransientDirectories.keep(tree, path, old, version, seconds);
+        return createDirectory(path, false);
+    }
+
+    private @Nullable Refused createDirectory(String path, boolean isTransient) {
+        Inode old = tree.find(path);
+        if (old != null) return old.isDirectory() ? null : refused(Code.CONFLICT, path, "is not a directory");
+        return create(path, null, isTransient);
+    }
+
+    /**
+     * Creates an entry and the directories that it needs.
+     *
+     * @param value null for a directory
+     * @param isTransient whether the new directories go with their last entry
+     */
+    private @Nullable Refused create(String path, byte @Nullable [] value, boolean isTransient) {
+        Refused refused = createDirectoryOf(path, isTransient);
         if (refused != null) return refused;
         long id = before.version() + ++created;
-        tree.put(path, Inode.of(path, id, tree.parentId(path), version, writer, seconds, value));
+        int marked = writer(isTransient && value == null);
+        tree.put(path, Inode.of(path, id, tree.parentId(path), version, marked, seconds, value));
         return null;
     }
 
-    private @Nullable Refused createDirectoryOf(String path) {
+    private int writer(boolean isTransient) {
+        return isTransient ? writer | TransientDirectories.MARK : writer;
+    }
+
+    private @Nullable Refused createDirectoryOf(String path, boolean isTransient) {
         int slash = path.lastIndexOf('/');
-        return slash < 0 ? null : createDirectory(path.substring(0, slash));
+        return slash < 0 ? null : createDirectory(path.substring(0, slash), isTransient);
     }
 
     private @Nullable Refused delete(String path) {
         Inode entry = tree.find(path);
         if (entry == null) return refused(Code.NOT_FOUND, path, "does not exist");
         tree.remove(path, entry);
+        if (isEphemeral(path)) vacated.add(path);
         return null;
     }
 
@@ -245,9 +298,11 @@ public final class TreeEdit {
         Inode entry = tree.find(from);
         if (entry == null) return refused(Code.NOT_FOUND, from, "does not exist");
         tree.lift(from, entry);
-        Refused refused = createDirectoryOf(to);
+        if (isEphemeral(from)) vacated.add(from);
+        boolean isTransient = isEphemeral(to) && TransientDirectories.isMarked(entry);
+        Refused refused = createDirectoryOf(to, isTransient || (isEphemeral(to) && !entry.isDirectory()));
         if (refused != null) return refused;
-        Inode moved = entry.moved(to, tree.parentId(to), version, writer, seconds);
+        Inode moved = entry.moved(to, tree.parentId(to), version, writer(isTransient), seconds);
         boolean isLonger = bytes(to) > bytes(from) || names(to) > names(from);
         if (isLonger && !moved.fits(StorePath.MAX_BYTES - bytes(to), StorePath.MAX_DEPTH - names(to)))
             return refused(Code.CONFLICT, firstInvalidPath(new TreeEntry(to, moved)), "would be too long a path");

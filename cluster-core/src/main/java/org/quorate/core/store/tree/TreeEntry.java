@@ -79,6 +79,7 @@ public final class TreeEntry implements StoreEntry {
 
     /**
      * Returns the id of the node that last changed this entry, unsigned. In files of pmxcfs it can be 0 or too large.
+     * That of a directory that goes with its last ephemeral value also has its highest bit set.
      */
     public int writerId() {
         return inode.writer;
@@ -86,7 +87,7 @@ public final class TreeEntry implements StoreEntry {
 
     @Override
     public Optional<NodeId> writer() {
-        int writer = inode.writer;
+        int writer = isDirectory() ? inode.writer & ~TransientDirectories.MARK : inode.writer;
         return writer < 1 || writer > NodeId.MAX ? Optional.empty() : Optional.of(NodeId.of(writer));
     }
 
