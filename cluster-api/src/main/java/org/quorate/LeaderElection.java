@@ -37,6 +37,9 @@ public interface LeaderElection extends AutoCloseable {
     /**
      * Completes when this election or its node was closed and the task has returned. Fails if the campaign was
      * rejected, like a request of {@link LockService}.
+     *
+     * <p>A rejected campaign is repeated every few seconds, until it is closed or this node campaigns anew for its name.
+     * Once it has been accepted, this method returns a future that no rejection fails.
      */
     CompletableFuture<Void> whenClosed();
 

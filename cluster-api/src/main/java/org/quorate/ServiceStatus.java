@@ -32,7 +32,7 @@ public record ServiceStatus(List<Service> services, List<String> maintenance, Op
     public enum State {
         /** No node may run it yet. */
         WAITING,
-        /** It has a node, where it has not started yet. */
+        /** It has a node, where it has not started yet or is being restarted. */
         STARTING,
         /** It has started. */
         RUNNING,
@@ -40,7 +40,7 @@ public record ServiceStatus(List<Service> services, List<String> maintenance, Op
         MOVING,
         /** Its node is lost. The cluster waits for the lease to expire. */
         FENCING,
-        /** It has failed on all nodes that offer it and may run it. */
+        /** It has failed on all nodes that offer it and may run it, or all its offers were rejected. */
         FAILED
     }
 }

@@ -19,6 +19,9 @@ public interface SingletonService extends AutoCloseable {
      * Completes when this offer or its node was closed and the service has stopped here. Fails if the offer was
      * rejected: like a request of {@link LockService}, or with {@link ClusterException.Code#CONFLICT} if other nodes
      * have other placement options with the same {@link SingletonOptions#revision(int)}.
+     *
+     * <p>A rejected offer is listed in {@link ServiceAdmin#status} and repeated every few seconds, until it is closed or
+     * this node offers the service anew. Once it has been accepted, this method returns a future that no rejection fails.
      */
     CompletableFuture<Void> whenClosed();
 

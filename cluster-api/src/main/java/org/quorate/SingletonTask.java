@@ -12,6 +12,7 @@ public interface SingletonTask {
      * service and may wait. A start is interrupted if the service has to stop meanwhile. An exception of the start
      * counts as a failure; see {@link SingletonOptions#restarts(int)}. The node closes the lease when the service has
      * stopped. Closing it earlier lets another node start at once, and does not count as a failure.
+     * A start that takes more than ten seconds is reported in the log and the status.
      */
     AutoCloseable start(Lease lease) throws Exception;
 

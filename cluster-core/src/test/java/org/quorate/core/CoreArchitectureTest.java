@@ -51,7 +51,7 @@ class CoreArchitectureTest {
             Map.entry("probe", Set.of("join", "files", "config", "pki", "json", "system")),
             Map.entry("join", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("reconfig", Set.of("files", "config", "pki", "json", "system")),
-            Map.entry("lease", Set.of("store", "runtime", "system")),
+            Map.entry("lease", Set.of("store", "runtime", "json", "system")),
             Map.entry("store", Set.of("runtime", "files", "config", "system")),
             Map.entry("runtime", Set.of("protocol", "files", "config", "json", "system")),
             Map.entry("protocol", Set.of("config")),

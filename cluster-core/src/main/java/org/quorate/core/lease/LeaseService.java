@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ public final class LeaseService implements NodeLeases, LockService {
     private static final int MAX_PARALLEL_STARTS = 4;
     private static final long PAUSE_MILLIS = 1000;
     private static final Duration HEALTH_PERIOD = Duration.ofSeconds(1);
+    private static final Duration SLOW_START = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(LeaseService.class);
 
     private final EmbeddedClusterManager node;
@@ -63,7 +65,11 @@ public final class LeaseService implements NodeLeases, LockService {
     private final Queries queries;
     private final Holders holders;
     private final LocalLeases leases;
+    private final ServiceNotes notes;
     private final ServiceControl services;
+    /** The newest campaign for each name. */
+    private final Map<String, Campaign> campaigns = new ConcurrentHashMap<>();
+
     private final Semaphore starts = new Semaphore(MAX_PARALLEL_STARTS, true);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -75,7 +81,8 @@ public final class LeaseService implements NodeLeases, LockService {
         queries = new Queries(driver);
         holders = new Holders(driver.loop(), workers);
         leases = new LocalLeases(self, store, settings, workers, queries);
-        services = new ServiceControl(node, store, queries, workers);
+        notes = new ServiceNotes(node, self, store.forCluster(), driver.loop());
+        services = new ServiceControl(node, store, queries, workers, notes);
     }
 
     /** Adds the store and the locks to {@code node}, which has not been started; see {@link StoreService#attach}. */
@@ -195,10 +202,18 @@ public final class LeaseService implements NodeLeases, LockService {
     }
 
     private Campaign campaign(String name, LockOptions options, Optional<SingletonOptions> service) {
-        return new Campaign(
+        Campaign campaign = new Campaign(
                 () -> leases.request(name, options, false, service),
                 workers,
-                () -> OwnThread.await(closed, PAUSE_MILLIS));
+                () -> OwnThread.await(closed, PAUSE_MILLIS),
+                service.isPresent() ? notes.newSlot() : note -> {});
+        // an application that answers a rejection with a new attempt must not pile up campaigns
+        campaign.onStart(() -> {
+            Campaign former = campaigns.put(name, campaign);
+            if (former != null && former.seemsEnded()) former.close();
+            campaign.onClosed(() -> campaigns.remove(name, campaign));
+        });
+        return campaign;
     }
 
     @Override
@@ -210,7 +225,14 @@ public final class LeaseService implements NodeLeases, LockService {
     public SingletonService singleton(String name, SingletonOptions options, SingletonTask task) {
         Campaign campaign = campaign(checked(name), options.lock(), Optional.of(options));
         campaign.start(new ServiceRunner(
-                requireNonNull(task), options.restarts(), starts, workers, leases::started, HEALTH_PERIOD));
+                requireNonNull(task),
+                options.restarts(),
+                starts,
+                workers,
+                leases::started,
+                notes.newSlot(),
+                SLOW_START,
+                HEALTH_PERIOD));
         return new SingletonService() {
             @Override
             public Optional<LeaseHolder> holder() {
@@ -251,7 +273,8 @@ public final class LeaseService implements NodeLeases, LockService {
                         .toMillis());
         counters.put(
                 "leases.renewal-age-millis.longest", engine.longestRenewalAge().toMillis());
-        List<ServiceStatus.Service> all = engine.report().services().services();
+        List<ServiceStatus.Service> all =
+                notes.addTo(engine.report().services()).services();
         for (ServiceStatus.State state : ServiceStatus.State.values())
             counters.put(
                     "services." + state.name().toLowerCase(Locale.ROOT),

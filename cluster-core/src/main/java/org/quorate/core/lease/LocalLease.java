@@ -31,6 +31,8 @@ final class LocalLease implements Lease {
 
     /** Completes when the application may use the lease; fails if the request is rejected or withdrawn. */
     final CompletableFuture<Lease> granted = new CompletableFuture<>();
+    /** Completes when the table has taken the request. */
+    final CompletableFuture<Void> queued = new CompletableFuture<>();
     /** Completes when the service has to move. */
     final CompletableFuture<Void> mustMove = new CompletableFuture<>();
 

@@ -142,6 +142,8 @@ final class LocalLeases implements LocalLease.Owner {
             fence.renew(now + (renewed.untilNanos() - driver.loop().nowNanos()));
         } else if (effect instanceof LeaseEffect.Granted grant) {
             grant(lease(grant.number()), grant);
+        } else if (effect instanceof LeaseEffect.Queued queued) {
+            lease(queued.number()).queued.complete(null);
         } else if (effect instanceof LeaseEffect.Gone gone) {
             requireNonNull(requests.remove(gone.number())).gone.complete(null);
         } else if (effect instanceof LeaseEffect.Refused why) {

@@ -18,7 +18,7 @@ import org.quorate.core.store.lease.LeaseReport;
 import org.quorate.internal.StorePath;
 
 /** Implements {@link ServiceAdmin}: each operation is one command of the log. */
-record ServiceControl(ClusterManager node, StoreService store, Queries queries, Workers workers)
+record ServiceControl(ClusterManager node, StoreService store, Queries queries, Workers workers, ServiceNotes notes)
         implements ServiceAdmin {
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -28,7 +28,7 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
     }
 
     private CompletableFuture<ServiceStatus> read() {
-        return queries.read(engine -> engine.report().services());
+        return queries.read(engine -> notes.addTo(engine.report().services()));
     }
 
     @Override
@@ -42,9 +42,13 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
                 .thenAccept(ServiceControl::throwIfPresent));
     }
 
-    private static Optional<ClusterException> moved(LeaseReport table, String service, String target) {
+    private Optional<ClusterException> moved(LeaseReport table, String service, String target) {
         if (table.runsOn(service, target)) return Optional.empty();
-        String now = table.service(service).map(ServiceStatus.Service::message).orElse("no node offers it");
+        String now = notes.addTo(table.services()).services().stream()
+                .filter(each -> each.name().equals(service))
+                .findFirst()
+                .map(ServiceStatus.Service::message)
+                .orElse("no node offers it");
         return Optional.of(new ClusterException(
                 table.isUnderWay(service) ? Code.TIMEOUT : Code.REFUSED,
                 '"' + service + "\" has not started on " + target + " (" + now + "); see the logs of the nodes"));

@@ -3,6 +3,7 @@ package org.quorate.core.lease;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -10,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.Lease;
+import org.quorate.ServiceStatus.State;
 import org.quorate.SingletonTask;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param starts limits how many services of the node start at the same time
  * @param started tells the cluster that the service runs
+ * @param note receives why the service does not run
+ * @param slowStart after this time, a start is reported and no longer counts for {@code starts}
  * @param period between two health checks, and before the first restart
  */
 record ServiceRunner(
@@ -29,6 +32,8 @@ record ServiceRunner(
         Semaphore starts,
         Executor workers,
         Consumer<LocalLease> started,
+        Consumer<Optional<ServiceNote>> note,
+        Duration slowStart,
         Duration period)
         implements Campaign.Term {
     private static final int MAX_BAD_CHECKS = 3;
@@ -40,6 +45,18 @@ record ServiceRunner(
 
     @Override
     public String run(LocalLease lease, StopSignal stop) {
+        try {
+            return runAndRestart(lease, stop);
+        } finally {
+            note.accept(Optional.empty());
+        }
+    }
+
+    private void note(LocalLease lease, String text) {
+        note.accept(Optional.of(ServiceNote.of(lease, State.STARTING, text)));
+    }
+
+    private String runAndRestart(LocalLease lease, StopSignal stop) {
         int failures = 0;
         while (true) {
             long begin = System.nanoTime();
@@ -52,6 +69,7 @@ record ServiceRunner(
                     restarts - failures,
                     failure);
             if (failures == restarts) return failure;
+            note(lease, "it has failed and is restarted: " + failure);
             if (stop.await(period.multipliedBy(1L << Math.min(failures++, MAX_DOUBLINGS)))) return "";
         }
     }
@@ -68,34 +86,70 @@ record ServiceRunner(
         }
         try {
             LOG.info("service \"{}\" runs with token {}", lease.name(), lease.fencingToken());
+            note.accept(Optional.empty());
             started.accept(lease);
-            watchHealth(stop);
-            return MAX_BAD_CHECKS + " health checks in a row failed or were late";
+            return watchHealth(stop);
         } finally {
             stop(lease, running);
         }
     }
 
-    private AutoCloseable start(Lease lease) throws Exception {
-        starts.acquire();
+    private AutoCloseable start(LocalLease lease) throws Exception {
+        if (!starts.tryAcquire(0, TimeUnit.SECONDS)) { // unlike tryAcquire(), this keeps the order
+            note(lease, "it waits for its turn, because other services are starting");
+            starts.acquire();
+            note.accept(Optional.empty());
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        turn.thenRun(starts::release);
+        CompletableFuture<Void> returned = new CompletableFuture<>();
         try {
             if (!lease.isValid()) throw new ClusterException(Code.LEASE_LOST, lease + " has ended");
+            workers.execute(() -> watchStart(lease, returned, turn));
             return requireNonNull(task.start(lease), "start returned null instead of what stops the service");
         } finally {
-            starts.release();
+            finish(returned);
+            turn.complete(null);
         }
     }
 
-    /** Returns when the service has to stop or is not healthy. A check that hangs is not started again. */
-    private void watchHealth(StopSignal stop) {
-        CompletableFuture<Boolean> check = CompletableFuture.completedFuture(true);
+    private void watchStart(LocalLease lease, CompletableFuture<Void> returned, CompletableFuture<Void> turn) {
+        if (OwnThread.await(returned, slowStart.toMillis())) return;
+        turn.complete(null);
+        String problem = "has not returned after " + slowStart.toSeconds() + " s";
+        noteUnlessDone(returned, lease, "its start " + problem);
+        LOG.warn(
+                "the start of service \"{}\" {}; it counts as running only when start returns, so do its work on"
+                        + " another thread",
+                lease.name(),
+                problem);
+    }
+
+    /** A late note must not replace that of the next step. */
+    private synchronized void noteUnlessDone(CompletableFuture<Void> step, LocalLease lease, String text) {
+        if (!step.isDone()) note(lease, text);
+    }
+
+    private synchronized void finish(CompletableFuture<Void> step) {
+        step.complete(null);
+    }
+
+    /**
+     * Returns when the service has to stop, or with the reason when it is not healthy. A check that hangs is not started
+     * again.
+     */
+    private String watchHealth(StopSignal stop) {
+        CompletableFuture<String> check = CompletableFuture.completedFuture("");
         int bad = 0;
         while (!stop.await(period)) {
-            bad = check.getNow(false) ? 0 : bad + 1;
-            if (bad == MAX_BAD_CHECKS) return;
+            String problem = check.getNow("has not returned");
+            bad = problem.isEmpty() ? 0 : bad + 1;
+            if (bad == MAX_BAD_CHECKS) return bad + " health checks in a row failed or were late; the last " + problem;
             if (check.isDone())
-                check = check.thenApplyAsync(last -> task.isHealthy(), workers).exceptionally(thrown -> false);
+                check = check.thenApplyAsync(last -> task.isHealthy() ? "" : "returned false", workers)
+                        .exceptionally(thrown -> "threw " + Workers.cause(thrown));
         }
+        return "";
     }
 
     private void stop(LocalLease lease, AutoCloseable running) {
@@ -103,16 +157,18 @@ record ServiceRunner(
         long millis = TimeUnit.NANOSECONDS.toMillis(lease.stopNanos());
         try (running) {
             workers.execute(() -> {
-                if (!OwnThread.await(stopped, millis))
+                if (!OwnThread.await(stopped, millis)) {
+                    noteUnlessDone(stopped, lease, "it has not stopped after " + millis + " ms");
                     LOG.warn(
                             "service \"{}\" has not stopped after {} ms; it cannot move while its lease lasts",
                             lease.name(),
                             millis);
+                }
             });
         } catch (Throwable thrown) {
             LOG.warn("service \"{}\" threw an exception while it stopped, and counts as stopped", lease.name(), thrown);
         }
-        stopped.complete(null);
+        finish(stopped);
         LOG.info("service \"{}\" has stopped", lease.name());
     }
 }

@@ -24,7 +24,8 @@ class CampaignTest {
                     .toList();
             leases.get(2).granted.completeExceptionally(new ClusterException(Code.QUEUE_FULL, "full"));
             for (LocalLease each : leases.subList(0, 4)) each.granted.complete(each);
-            Campaign campaign = new Campaign(leases.iterator()::next, lab.workers, () -> events.add("pause"));
+            Campaign campaign =
+                    new Campaign(leases.iterator()::next, lab.workers, () -> events.add("pause"), note -> {});
 
             campaign.start((lease, stop) -> {
                 events.add("term " + leases.indexOf(lease));

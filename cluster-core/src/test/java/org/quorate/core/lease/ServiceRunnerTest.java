@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,8 @@ class ServiceRunnerTest {
     private final StopSignal stop = new StopSignal();
     private final Semaphore starts = new Semaphore(1);
     private final List<String> events = new CopyOnWriteArrayList<>();
+    private final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
+    private Duration slowStart = Duration.ofHours(1);
 
     @AfterEach
     void close() {
@@ -32,7 +36,15 @@ class ServiceRunnerTest {
 
     private String run(SingletonTask task) {
         try (LocalLease lease = lab.grant(LockOptions.DEFAULT)) {
-            return new ServiceRunner(task, 1, starts, lab.workers, started -> {}, Duration.ofMillis(1))
+            return new ServiceRunner(
+                            task,
+                            1,
+                            starts,
+                            lab.workers,
+                            started -> {},
+                            note -> note.ifPresent(it -> notes.add(it.text())),
+                            slowStart,
+                            Duration.ofMillis(1))
                     .run(lease, stop);
         }
     }
@@ -57,6 +69,24 @@ class ServiceRunnerTest {
 
         assertThat(failure).startsWith("3 health checks");
         assertThat(events).containsExactly("start", "stop", "start", "stop");
+        assertThat(notes).singleElement().asString().startsWith("it has failed and is restarted: 3 health checks");
+    }
+
+    @Test
+    void aStartThatHangsIsReportedAndGivesUpItsTurn() throws Exception {
+        slowStart = Duration.ZERO;
+        starts.acquire();
+        CompletableFuture<String> failure = CompletableFuture.supplyAsync(
+                () -> run(lease -> new CompletableFuture<AutoCloseable>().get()), lab.workers);
+        assertThat(notes.take()).startsWith("it waits for its turn");
+
+        starts.release();
+
+        assertThat(notes.take()).isEqualTo("its start has not returned after 0 s");
+        assertThat(starts.availablePermits()).isOne();
+        stop.raise();
+        assertThat(failure.get()).isEmpty();
+        assertThat(starts.availablePermits()).isOne();
     }
 
     @Test

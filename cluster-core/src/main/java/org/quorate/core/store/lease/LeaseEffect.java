@@ -18,6 +18,9 @@ public sealed interface LeaseEffect {
     /** A request has its lock, with more than the stop time left. */
     record Granted(long number, long token, LeaseTimes times) implements LeaseEffect {}
 
+    /** The table has taken a request. */
+    record Queued(long number) implements LeaseEffect {}
+
     /** A request was rejected. */
     record Refused(long number, Code code, String message) implements LeaseEffect {}
 

@@ -139,7 +139,8 @@ public class LeaseTable {
     private @Nullable Refused acquire(Claim claim, boolean isTry) {
         String name = claim.name();
         if (records.claim(claim.id()) != null) return null;
-        if (records.service(name) != null) return refused(Code.CONFLICT, name, "is a singleton; choose another name");
+        if (records.service(name) != null)
+            return refused(Code.CONFLICT, name, "is a singleton; locks, elections and services share their names");
         if (isTry && records.holder(name) != null) return refused(Code.REFUSED, name, "is held");
         if (records.holder(name) == null && records.holders().size() >= MAX_LOCKS)
             return full(name, MAX_LOCKS + " locks");
@@ -216,7 +217,11 @@ public class LeaseTable {
         if (records.claim(claim.id()) != null) return null;
         Service service = records.service(name);
         if (service == null) {
-            if (records.holder(name) != null) return refused(Code.CONFLICT, name, "is a lock; choose another name");
+            if (records.holder(name) != null)
+                return refused(
+                        Code.CONFLICT,
+                        name,
+                        "is held as a lock or by a leader; locks, elections and services share their names");
             if (records.services().size() >= MAX_SERVICES) return full(name, MAX_SERVICES + " services");
             service =
                     new Service(name, claim.position(), offer.revision(), offer.placement(), true, 0, new TreeMap<>());

@@ -31,6 +31,7 @@ final class OwnClaims {
         boolean awaitsReset;
 
         boolean wasSent;
+        boolean wasQueued;
         boolean isUnderWay;
         String failure = "";
         Optional<Outcome.Refused> refusal = Optional.empty();
@@ -178,6 +179,10 @@ final class OwnClaims {
     }
 
     private void reconcile(Request request, @Nullable Claim claim, int listedNodes, Effects<LeaseEffect> out) {
+        if (claim != null && !request.wasQueued) {
+            request.wasQueued = true;
+            out.add(new LeaseEffect.Queued(request.number()));
+        }
         if (claim == null) {
             if (request.isHeld()) lose(request, LeaseEnd.TAKEN_OVER, out);
             request.refusal.ifPresent(
