@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -40,11 +42,18 @@ final class LockedJob {
     private static final int STEPS_PER_STATUS = 20;
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
+    /** The id of the job that runs under each lock. */
+    private static final Map<Held, String> RUNNING = new ConcurrentHashMap<>();
+
+    private record Held(Path dataDir, String name) {}
+
     private final LockService locks;
     private final AdminRequest request;
     private final String name;
     private final Job job;
     private final Path file;
+    private final Held held;
+    private final long atLeastMillis;
     /** When the time to stop ends; completes if the lease is expiring. */
     private final CompletableFuture<Long> lastNanos = new CompletableFuture<>();
 
@@ -61,6 +70,12 @@ final class LockedJob {
                         () -> new AdminException("the agent cannot see the command's process, so it could not stop it;"
                                 + " run 'quorate lock' as the agent's user and in its container"));
         file = dataDir.resolve(DIRECTORY).resolve(job.id());
+        held = new Held(dataDir, name);
+        atLeastMillis = request.body().number("atLeastMillis").orElse(0);
+        if (atLeastMillis < 0
+                || (request.body().has("atLeastMillis")
+                        && request.body().number("atLeastMillis").isEmpty()))
+            throw new AdminException("the field 'atLeastMillis' must be a whole number, 0 or more");
     }
 
     static void start(ClusterManager node, AdminRequest request, Path dataDir) {
@@ -92,26 +107,56 @@ final class LockedJob {
                 Files.deleteIfExists(file);
             }
         } catch (IOException failure) {
-            throw new AdminException("cannot clear " + directory + ": " + failure, failure);
+            throw new AdminException("cannot clear " + directory + ": " + Failures.message(failure), failure);
         }
     }
 
     private void run() throws IOException {
-        request.line(new JsonObject().put("kind", "waiting").put("nowNanos", System.nanoTime()));
+        refuseIfNested();
+        request.line(new JsonObject()
+                .put("kind", "waiting")
+                .put("nowNanos", System.nanoTime())
+                .put("atLeastMillis", atLeastMillis));
         request.onGone(() -> isClientGone = true);
         Lease lease = acquire();
+        long grantedNanos = System.nanoTime();
         boolean hasFinished;
+        long restMillis;
         try {
+            RUNNING.put(held, job.id());
             Files.createDirectories(Objects.requireNonNull(file.getParent()));
             Files.createFile(file);
             hasFinished = supervise(lease);
         } finally {
             kill();
-            lease.close();
+            RUNNING.remove(held, job.id());
+            restMillis = atLeastMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - grantedNanos);
+            closeAfter(lease, restMillis);
             Files.deleteIfExists(file);
         }
-        if (hasFinished) AgentCommands.then(lease.release(), (freed, later) -> request.succeed(new JsonObject()));
-        else request.fail("the node has lost the cluster or is stopping", Code.LEASE_LOST.name());
+        if (!hasFinished) request.fail("the node has lost the cluster or is stopping", Code.LEASE_LOST.name());
+        else if (restMillis > 0) request.succeed(new JsonObject());
+        else AgentCommands.then(lease.release(), (freed, later) -> request.succeed(new JsonObject()));
+    }
+
+    /** A job keeps its lock until all its processes have ended, so one of them would wait for it forever. */
+    private void refuseIfNested() {
+        if (Optional.ofNullable(RUNNING.get(held))
+                .flatMap(Job::parse)
+                .filter(holder -> holder.contains(job))
+                .isPresent())
+            throw new AdminException(
+                    "did not get the lock \"" + name + "\": this command already runs under it, and locks are not"
+                            + " reentrant; leave out the inner 'quorate lock', or give it another name",
+                    Code.CONFLICT.name());
+    }
+
+    /** Closes the lease after this time, or as soon as it is expiring. Does not wait. */
+    private void closeAfter(Lease lease, long millis) {
+        if (millis <= 0) lease.close();
+        else
+            AgentCommands.then(
+                    lastNanos.completeOnTimeout(0L, millis, TimeUnit.MILLISECONDS), (due, never) -> lease.close());
     }
 
     private Lease acquire() {

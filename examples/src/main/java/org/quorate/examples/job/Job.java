@@ -1,5 +1,6 @@
 package org.quorate.examples.job;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,7 +42,8 @@ public final class Job {
         if (!id.matches(MARK_PREFIX + "\\p{XDigit}{32}(\\.\\d{1,18}){2}\\." + LinuxProcess.bootId()))
             return Optional.empty();
         String[] parts = id.split("\\.", -1);
-        return Optional.of(new Job(parts[0], new LinuxProcess(Long.parseLong(parts[1]), 0, Long.parseLong(parts[2]))));
+        return Optional.of(
+                new Job(parts[0], new LinuxProcess(Long.parseLong(parts[1]), 0, 0, Long.parseLong(parts[2]))));
     }
 
     /** Returns a text by which other processes of this host find the job. It is a valid file name. */
@@ -70,6 +72,41 @@ public final class Job {
     /** Sends SIGTERM to all processes. */
     public void terminate() {
         signal(ProcessHandle::destroy);
+    }
+
+    /** Whether the command itself runs, and not only its descendants. */
+    public boolean isFirstRunning() {
+        return first.isRunning();
+    }
+
+    /** Whether {@code other} was started by a process of this job. */
+    public boolean contains(Job other) {
+        search();
+        return known.containsKey(other.first.pid());
+    }
+
+    /**
+     * Sends a signal, such as {@code USR1}.
+     *
+     * @param toAll whether the descendants get it, too
+     * @param groupHasIt whether to leave out the process group of this JVM
+     */
+    public void send(String signal, boolean toAll, boolean groupHasIt) throws IOException {
+        search();
+        long group =
+                LinuxProcess.of(ProcessHandle.current().pid()).orElseThrow().group();
+        // Once the command has ended, those that it left behind stand for it.
+        boolean onlyFirst = !toAll && first.isRunning();
+        List<String> pids = known.values().stream()
+                .filter(each -> !onlyFirst || each.pid() == first.pid())
+                .filter(each -> !groupHasIt || each.group() != group)
+                .map(each -> String.valueOf(each.pid()))
+                .toList();
+        if (pids.isEmpty()) return;
+        // Java itself only sends SIGTERM and SIGKILL.
+        ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -s \"$0\" \"$@\"", signal);
+        kill.command().addAll(pids);
+        kill.redirectError(ProcessBuilder.Redirect.DISCARD).start();
     }
 
     /** Sends SIGKILL to all processes until none is left. Returns false if some remain after {@code timeout}. */

@@ -16,10 +16,11 @@ import java.util.function.Consumer;
  *
  * @param startTicks since the boot; tells this process from a later one with the same id
  */
-record LinuxProcess(long pid, long parent, long startTicks) {
+record LinuxProcess(long pid, long parent, long group, long startTicks) {
     // Fields of proc_pid_stat(5), counted from the one after the name.
     private static final int STATE = 0;
     private static final int PARENT = 1;
+    private static final int GROUP = 2;
     private static final int THREADS = 17;
     private static final int START = 19;
 
@@ -28,7 +29,8 @@ record LinuxProcess(long pid, long parent, long startTicks) {
         if (stat.isEmpty()) return Optional.empty();
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         if ("ZX".contains(fields[STATE]) && Long.parseLong(fields[THREADS]) <= 1) return Optional.empty();
-        return Optional.of(new LinuxProcess(pid, Long.parseLong(fields[PARENT]), Long.parseLong(fields[START])));
+        return Optional.of(new LinuxProcess(
+                pid, Long.parseLong(fields[PARENT]), Long.parseLong(fields[GROUP]), Long.parseLong(fields[START])));
     }
 
     static List<LinuxProcess> all() {

@@ -124,6 +124,39 @@ class LockCommandsTest {
     }
 
     @Test
+    void allWordsFromTheProgramOnBelongToTheCommand() {
+        assertThat(run(
+                        "lock words --wait 1m sh -c",
+                        "echo \"$@\" > $0",
+                        temp + "/got",
+                        "--verbose",
+                        "--wait",
+                        "3",
+                        "--"))
+                .as("%s", out)
+                .isZero();
+        assertThat(temp.resolve("got")).hasContent("--verbose --wait 3 --");
+    }
+
+    @Test
+    void theAgentKeepsTheLockForTheLeastTimeAfterTheCommandHasReturned() {
+        assertThat(run("lock hourly --at-least 1h -- sh -c", "exit 9")).isEqualTo(9);
+        assertThat(run("lock hourly --at-least 1h -- touch", temp + "/ran")).isEqualTo(4);
+        assertThat(temp).isEmptyDirectory();
+
+        assertThat(run("lock brief --at-least 300ms -- true")).isZero();
+        assertThat(run("lock brief --at-least 1ms --wait 1m -- true")).isZero();
+    }
+
+    @Test
+    void anAgentThatIgnoresTheLeastTimeRunsNothing() throws IOException {
+        StubbornJob job = new StubbornJob(temp);
+        withScriptedAgent("lock job --at-least 1m --", job, 1, lines -> lines.println(held(LIMIT, LIMIT)));
+        assertThat(out.toString()).contains("too old for --at-least");
+        assertThat(job.has("running")).isFalse();
+    }
+
+    @Test
     void aDaemonOfTheCommandKeepsTheLock() {
         assertThat(run("lock c -- sh -c", "setsid sh -c \"sleep 0.3; touch $0\" &", temp + "/done"))
                 .isZero();
@@ -203,11 +236,16 @@ class LockCommandsTest {
     }
 
     private void withScriptedAgent(StubbornJob job, int exitCode, Consumer<PrintStream> script) throws IOException {
+        withScriptedAgent("lock job --", job, exitCode, script);
+    }
+
+    private void withScriptedAgent(String lock, StubbornJob job, int exitCode, Consumer<PrintStream> script)
+            throws IOException {
         dataDir = temp;
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(temp.resolve("agent.sock")));
             CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
-                    () -> run("lock job --", job.command().toArray(String[]::new)), task -> new Thread(task).start());
+                    () -> run(lock, job.command().toArray(String[]::new)), task -> new Thread(task).start());
             try (SocketChannel client = server.accept()) {
                 client.read(ByteBuffer.allocate(4096));
                 PrintStream lines = new PrintStream(Channels.newOutputStream(client), true, StandardCharsets.UTF_8);

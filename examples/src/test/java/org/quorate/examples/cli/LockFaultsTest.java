@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.quorate.examples.cli.StubbornJob.LIMIT;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -53,11 +56,42 @@ class LockFaultsTest {
     })
     void theJobEndsBeforeTheNextHolderStarts(String clientSignal, String agentSignal, boolean restart)
             throws Exception {
+        suffer(TestLauncher.write(temp.resolve("quorate")), clientSignal, agentSignal, restart);
+    }
+
+    @ParameterizedTest(name = "launcher {0}, agent {1}")
+    @CsvSource({"CONT,STOP", "KILL,KILL", "STOP,KILL"})
+    void theSameHoldsWithTheLauncherAsTheParent(String launcherSignal, String agentSignal) throws Exception {
+        suffer(TestLauncher.install(temp), launcherSignal, agentSignal, false);
+    }
+
+    @Test
+    void aShortJobOnThreeNodesRunsOnceWithAtLeast() throws Exception {
+        Path conf = configure();
+        for (int id = 1; id <= 3; id++) startAgent(conf, id, "60s");
+        List<Integer> exitCodes = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            int node = id;
+            await().atMost(LIMIT).until(() -> run(node, "lock", "ready", "true") == 0);
+            exitCodes.add(run(id, "lock", "report", "--at-least", "10m", "sh", "-c", "echo >> $0", temp + "/runs"));
+        }
+        assertThat(exitCodes).containsExactly(0, 4, 4);
+        assertThat(Files.readAllLines(temp.resolve("runs"))).hasSize(1);
+    }
+
+    private int run(int node, String... words) {
+        String[] args = Stream.concat(Stream.of("--data-dir=" + temp.resolve("" + node)), Stream.of(words))
+                .toArray(String[]::new);
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        return Main.commandLine(args, nowhere, nowhere).execute(args);
+    }
+
+    private void suffer(Path launcher, String clientSignal, String agentSignal, boolean restart) throws Exception {
         Path conf = configure();
         StubbornJob job = new StubbornJob(temp);
         // A stopped client without an agent cannot end its job, so a restart has to be within the lease.
         String leaseTime = restart ? "60s" : "6s";
-        Process agent = startAgent(conf, leaseTime);
+        Process agent = startAgent(conf, 1, leaseTime);
         try (ClusterManager two = startNode(conf, 2);
                 ClusterManager three = startNode(conf, 3)) {
             await().atMost(LIMIT)
@@ -65,7 +99,7 @@ class LockFaultsTest {
                                     .filter(StoreReplica::isVoter)
                                     .count()
                             == 3);
-            Process client = job.startUnderLock(temp.resolve("1"));
+            Process client = job.startUnderLock(launcher, temp.resolve("1"));
             processes.add(client);
             CompletableFuture<Boolean> overlaps = two.locks().acquire("job").thenApply(lease -> job.isRunning());
             await("renewals keep the job alive")
@@ -75,7 +109,7 @@ class LockFaultsTest {
 
             signal(agent, agentSignal);
             signal(client, clientSignal);
-            if (restart) startAgent(conf, leaseTime);
+            if (restart) startAgent(conf, 1, leaseTime);
 
             assertThat(overlaps).succeedsWithin(LIMIT).isEqualTo(false);
             if (clientSignal.equals("CONT")) assertThat(job.has("terminated")).isTrue();
@@ -116,16 +150,16 @@ class LockFaultsTest {
                 .start();
     }
 
-    private Process startAgent(Path conf, String leaseTime) throws IOException {
+    private Process startAgent(Path conf, int id, String leaseTime) throws IOException {
         Process agent = new ProcessBuilder(
-                        "" + TestLauncher.write(temp.resolve("agent")),
+                        "" + TestLauncher.write(temp.resolve("agent" + id)),
                         "agent",
                         "--conf=" + conf,
-                        "--node-id=1",
-                        "--data-dir=" + temp.resolve("1"),
+                        "--node-id=" + id,
+                        "--data-dir=" + temp.resolve("" + id),
                         "--lease-time=" + leaseTime)
                 .redirectErrorStream(true)
-                .redirectOutput(temp.resolve("agent.log").toFile())
+                .redirectOutput(temp.resolve("agent" + id + ".log").toFile())
                 .start();
         processes.add(agent);
         return agent;

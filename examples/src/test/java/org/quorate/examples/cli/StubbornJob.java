@@ -33,13 +33,12 @@ record StubbornJob(Path directory) {
 
     /** Starts {@code quorate lock job} in another process, and waits until the command runs. */
     Process startUnderLock(Path dataDir) throws IOException {
-        ProcessBuilder lock = new ProcessBuilder(
-                TestLauncher.write(directory.resolve("quorate")).toString(),
-                "--data-dir",
-                dataDir.toString(),
-                "lock",
-                "job",
-                "--");
+        return startUnderLock(TestLauncher.write(directory.resolve("quorate")), dataDir);
+    }
+
+    Process startUnderLock(Path launcher, Path dataDir) throws IOException {
+        ProcessBuilder lock =
+                TestLauncher.process(launcher, List.of("" + launcher, "--data-dir", "" + dataDir, "lock", "job", "--"));
         lock.command().addAll(command());
         Process process = lock.redirectErrorStream(true).start();
         await().atMost(LIMIT).until(() -> has("started") || !process.isAlive());
