@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
 import org.quorate.examples.json.JsonObject;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prints events as JSON, one object per line, with the fields {@code schema}, {@code time}, {@code node}, {@code event}
@@ -26,6 +28,8 @@ public final class EventLog implements AutoCloseable {
     static final int MAX_RECENT = 1000;
     /** Most characters that are kept for {@link #recent}. */
     static final int MAX_RECENT_CHARS = 1 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventLog.class);
 
     private final PrintWriter out;
     private final Clock clock;
@@ -111,10 +115,15 @@ public final class EventLog implements AutoCloseable {
     }
 
     private void writeLines() {
+        boolean hasFailed = false;
         try {
             for (Optional<String> line = next(); line.isPresent(); line = next()) {
                 out.print(line.get() + "\n");
-                if (isIdle()) out.flush();
+                // Flushes. The node goes on, because the cluster must not lose a vote to a full log disk.
+                if (isIdle() && out.checkError() && !hasFailed) {
+                    hasFailed = true;
+                    LOG.warn("cannot write events to standard output; the node keeps running");
+                }
             }
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();

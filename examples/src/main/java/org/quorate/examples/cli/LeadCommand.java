@@ -26,7 +26,7 @@ final class LeadCommand extends QuorateCommand implements Runnable {
     public void run() {
         stream(new JsonObject().put("command", "lead").put("name", name).put("data", data), line -> {
             out().println(line);
-            return out().checkError(); // nobody reads any more
+            return false;
         });
     }
 }

@@ -2,9 +2,10 @@ package org.quorate.examples.cli;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.OutputStreamWriter;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -94,8 +95,14 @@ public final class Main extends GlobalOptions implements Runnable {
         if (System.getProperty(LOG_LEVEL) == null) System.setProperty(LOG_LEVEL, logLevel(Arrays.asList(args)));
         System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
         System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd HH:mm:ss.SSS");
-        System.exit(commandLine(args, standard(FileDescriptor.out), standard(FileDescriptor.err))
-                .execute(args));
+        StandardOutput output = new StandardOutput();
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+        PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+        int exitCode = commandLine(args, out, err).execute(args);
+        out.flush();
+        output.failure().ifPresent(failure -> err.println("quorate: cannot write the output: " + failure.getMessage()));
+        System.exit(output.failure().isPresent() ? CommandLine.ExitCode.SOFTWARE : exitCode);
     }
 
     /** Some commands print the warnings themselves, and the quickstart causes failures on purpose. */
@@ -121,6 +128,11 @@ public final class Main extends GlobalOptions implements Runnable {
         line.getSubcommands().values().forEach(Main::acceptVersion);
         return line.setUsageHelpAutoWidth(true)
                 .setExpandAtFiles(false) // an argument such as @data belongs to the command of 'lock'
+                .registerConverter(Path.class, Arguments::path)
+                .setExecutionStrategy(parsed -> {
+                    Arguments.checkDecoding(parsed);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
                 .setOut(out)
                 .setErr(err)
                 .setParameterExceptionHandler(Main::wrongUsage)
@@ -194,9 +206,5 @@ public final class Main extends GlobalOptions implements Runnable {
     private static boolean isWithoutCluster(Exception failure) {
         if (failure instanceof AdminException refused) return refused.reason().equals(Code.NOT_IN_CLUSTER.name());
         return failure instanceof ClusterException refused && refused.code() == Code.NOT_IN_CLUSTER;
-    }
-
-    private static PrintWriter standard(FileDescriptor descriptor) {
-        return new PrintWriter(new OutputStreamWriter(new FileOutputStream(descriptor), StandardCharsets.UTF_8), true);
     }
 }

@@ -65,13 +65,13 @@ abstract class QuorateCommand {
 
     /**
      * Sends a request to the agent and passes the lines of its answer to {@code listener}, up to the first for which it
-     * returns true. Returns this one, or the answer at the end.
+     * returns true or after which the output has failed. Returns this one, or the answer at the end.
      */
     final JsonObject stream(JsonObject request, Predicate<JsonObject> listener) {
         try (AdminClient client = AdminClient.connect(dataDir())) {
             client.send(request, TIMEOUT);
             JsonObject line = client.next(TIMEOUT).orElseThrow(client::hungUp);
-            while (!line.has("ok") && !listener.test(line))
+            while (!line.has("ok") && !listener.test(line) && !out().checkError())
                 line = client.next(Duration.ZERO).orElseThrow(client::hungUp);
             return line;
         }

@@ -70,7 +70,7 @@ final class VqsimCommand extends QuorateCommand implements Callable<Integer> {
         try {
             while (true) {
                 out.print(VqsimSession.PROMPT);
-                out.flush();
+                if (out.checkError()) return; // also flushes
                 String line = commands.readLine();
                 if (line == null) return;
                 if (!terminal) out.println(line);
