@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.quorate.ClusterConfig;
 import org.quorate.Group;
+import org.quorate.GroupMessage;
 import org.quorate.Member;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
@@ -74,7 +76,9 @@ class MemberVersionsTest {
     void aLaterAnnouncementMaySayMoreButCannotSteerATerminal() {
         try (EmbeddedClusterManager apple = start(1)) {
             awaitVersions(apple, List.of(OURS));
-            Group later = apple.joinGroup("quorate/versions", message -> {});
+            CompletableFuture<GroupMessage> greeting = new CompletableFuture<>();
+            Group later = apple.joinGroup("quorate/versions", greeting::complete);
+            assertThat(greeting).succeedsWithin(LONG); // the node repeats its version for each new member
             later.send(Samples.of("member-version", 1).bytes("with-unknown-field"))
                     .join();
             awaitVersions(apple, List.of(Optional.of("0.2.0")));

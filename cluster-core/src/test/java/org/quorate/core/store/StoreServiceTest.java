@@ -32,6 +32,8 @@ import org.quorate.StoreReplica;
 import org.quorate.StoreReplica.State;
 import org.quorate.StoreStatus;
 import org.quorate.Transaction;
+import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.spi.EventLoop;
 import org.quorate.testing.TestCluster;
 
 /** The store on real nodes that are connected by memory. */
@@ -324,10 +326,15 @@ class StoreServiceTest {
                 TestCluster.start(3, (number, builder) -> builder.dataDir(data.resolve("" + number)))) {
             ClusterStore store = cluster.node(3).store();
             store.put("a", "1").join();
-            CompletableFuture<StoreStatus> first = store.admin().reset();
-            CompletableFuture<StoreStatus> second = store.admin().reset();
-            first.join();
-            second.join();
+            // From the event loop, so that the first one cannot be complete before the second one begins.
+            EventLoop loop =
+                    ((EmbeddedClusterManager) cluster.node(3)).replicaGroup().loop();
+            CompletableFuture.supplyAsync(
+                            () -> CompletableFuture.allOf(
+                                    store.admin().reset(), store.admin().reset()),
+                            loop::execute)
+                    .join()
+                    .join();
             assertThat(text(store, "a")).hasValue("1");
         }
     }
