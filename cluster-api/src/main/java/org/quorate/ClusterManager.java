@@ -90,6 +90,23 @@ public interface ClusterManager extends AutoCloseable {
     CompletableFuture<Quorum> whenQuorate();
 
     /**
+     * Returns whether this node does its full share, and why not. Until it has been ready once, its {@link #store} may
+     * be empty or old. After the node has stopped, it is not ready.
+     */
+    default Readiness readiness() {
+        return new Readiness(isQuorate(), quorum().message());
+    }
+
+    /**
+     * Completes as soon as this node is {@linkplain Readiness ready}. Fails with {@link
+     * ClusterException.Code#QUEUE_FULL} if 4096 callers are waiting; a future that is cancelled or has timed out by
+     * {@code orTimeout} does not count.
+     */
+    default CompletableFuture<Readiness> whenReady() {
+        return whenQuorate().thenApply(quorum -> readiness());
+    }
+
+    /**
      * Completes when the node has stopped and released its resources: normally after {@link #close} or {@link #leave},
      * exceptionally with a {@link ClusterException} if the node had to stop.
      */
@@ -317,7 +334,10 @@ public interface ClusterManager extends AutoCloseable {
 
         /**
          * Starts the node and returns it in its first membership: this node alone, or this node and others. After a
-         * join, also waits for quorum, up to {@link JoinRequest#quorumTimeout}.
+         * join, also waits until the node is {@linkplain Readiness ready} and so has the data of the store, up to
+         * {@link JoinRequest#quorumTimeout}. A node that joined by {@link #prepare}, or has lost its replica, waits
+         * up to 30 seconds for the data if it becomes quorate within three. If the time is up, the node is returned
+         * with a warning in the log; {@link ClusterManager#readiness} tells.
          *
          * @throws ClusterException if the node cannot start; then it has released all resources
          */

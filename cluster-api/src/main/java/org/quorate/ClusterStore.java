@@ -28,7 +28,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p><b>Reading</b> never waits and also works without a majority. It returns complete changes only, and never goes
  * back to an older version. A change of this node is visible here when its future completes; changes of other nodes
- * follow within milliseconds, or when this node is connected again. {@link #latest} waits for them.
+ * follow within milliseconds, or when this node is connected again. {@link #latest} waits for them. A new node
+ * has no entries until it has received them, which {@link ClusterManager#whenReady} waits for.
  *
  * <p><b>Values below {@link #EPHEMERAL}</b> disappear when the node that wrote them stops, fails or is cut off. So they
  * show which services are running, and where. The directories that were created for them go with their last entry,

@@ -107,7 +107,7 @@ public final class JoinRequest {
         return with(copy -> copy.forced = true);
     }
 
-    /** Changes how long the start waits for quorum after the join; default two minutes. */
+    /** Changes how long the start waits for quorum and the data of the store after the join; default two minutes. */
     public JoinRequest quorumTimeout(Duration timeout) {
         return with(copy -> copy.quorumTimeout = timeout);
     }
@@ -157,7 +157,7 @@ public final class JoinRequest {
         return forced;
     }
 
-    /** Returns how long to wait for quorum. */
+    /** Returns how long to wait for quorum and the data of the store. */
     public Duration quorumTimeout() {
         return quorumTimeout;
     }

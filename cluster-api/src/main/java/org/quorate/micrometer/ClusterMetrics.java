@@ -89,6 +89,11 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         gauge(registry, "quorate.quorum", "1 if the node is quorate, else 0", () -> node.isQuorate() ? 1 : 0);
         gauge(
                 registry,
+                "quorate.ready",
+                "1 if the node is ready, else 0",
+                () -> node.readiness().isReady() ? 1 : 0);
+        gauge(
+                registry,
                 "quorate.members",
                 "Members of the present view",
                 () -> node.view().members().size());

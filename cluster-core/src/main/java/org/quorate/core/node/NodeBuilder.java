@@ -48,6 +48,11 @@ import org.slf4j.LoggerFactory;
 public final class NodeBuilder implements ClusterManager.Builder {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBuilder.class);
 
+    /** How long a node without data waits for the others if it has not joined them just now; they may be off. */
+    private static final Duration FIRST_QUORUM = Duration.ofSeconds(3);
+
+    private static final Duration FIRST_DATA = Duration.ofSeconds(30);
+
     private final LocalHost host;
     private final Clock clock;
     private @Nullable Path dataDir;
@@ -262,19 +267,31 @@ public final class NodeBuilder implements ClusterManager.Builder {
         StoredNode stored = ready.node();
         for (String warning : stored.warnings(clock)) LOG.warn("{}", warning);
         EmbeddedClusterManager node = RunningNode.start(environment, stored);
-        if (ready.isJoined() && request != null) awaitQuorum(node, request.quorumTimeout());
+        if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
+        else if (!node.nodeStore().hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
         return node;
     }
 
-    /** Waits for quorum. If the node stops meanwhile, closes it and throws the reason. */
-    private static void awaitQuorum(ClusterManager node, Duration timeout) {
+    /**
+     * Waits until a node with an empty replica is quorate and then ready. Both times count from now. If the node stops
+     * meanwhile, closes it and throws the reason.
+     */
+    private static void awaitData(EmbeddedClusterManager node, Duration forQuorum, Duration forData) {
+        long begin = System.nanoTime();
         try {
-            if (!node.awaitQuorum(timeout))
+            if (!node.awaitQuorum(forQuorum))
                 LOG.warn(
-                        "node {} is not quorate after {} s and keeps trying to reach the other nodes: {}",
+                        "node {} is not quorate after {} s, has no data of the store yet, and keeps trying to reach"
+                                + " the other nodes: {}",
                         node.self(),
-                        timeout.toSeconds(),
+                        forQuorum.toSeconds(),
                         node.quorum().explanation().text());
+            else if (!node.awaitFirstReadiness(forData.minusNanos(System.nanoTime() - begin)))
+                LOG.warn(
+                        "node {} may have no data of the store after {} s. {}",
+                        node.self(),
+                        forData.toSeconds(),
+                        node.readiness().message());
         } catch (ClusterException ended) {
             node.close();
             throw ended.getCause() instanceof ClusterException reason ? reason : ended;

@@ -10,6 +10,9 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.quorate.ClusterAdmin;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
@@ -27,6 +30,7 @@ import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.QuorumOverrides;
+import org.quorate.Readiness;
 import org.quorate.Registration;
 import org.quorate.ReloadReport;
 import org.quorate.RequestGroup;
@@ -172,6 +176,33 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
     @Override
     public CompletableFuture<Quorum> whenQuorate() {
         return events.whenQuorate();
+    }
+
+    @Override
+    public Readiness readiness() {
+        return events.readiness().get();
+    }
+
+    @Override
+    public CompletableFuture<Readiness> whenReady() {
+        return events.readiness().whenReady();
+    }
+
+    /** Like {@link #awaitQuorum}, until the node has been ready once. */
+    public boolean awaitFirstReadiness(Duration timeout) throws InterruptedException {
+        try {
+            events.readiness().first().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException late) {
+            return false;
+        } catch (ExecutionException ended) {
+            throw ended.getCause() instanceof ClusterException why ? why : new IllegalStateException(ended);
+        }
+    }
+
+    /** Receives each change of the store's condition, on the event loop. */
+    public void storeChanged(NodeStore.Condition condition) {
+        events.readiness().storeChanged(condition);
     }
 
     @Override

@@ -54,6 +54,7 @@ final class EventDispatcher implements NodeEvents {
     private final GroupChannel groupChannel;
     private final LocalGroups groups;
     private final MemberAttributes attributes;
+    private final NodeReadiness readiness;
     private volatile @Nullable MemberAttributes versions;
     private final PendingRequests<ReloadReport> reloads = new PendingRequests<>(PendingRequests.FEW, "a reload");
     private final PendingRequests<Quorum> quorumRequests =
@@ -162,6 +163,7 @@ final class EventDispatcher implements NodeEvents {
                 new LocalGroups(settings.self(), settings.config(), NodeAssembly.processId(), loopQueue, groupChannel);
         boolean unused = statusTracker.setAttributes(settings.self(), settings.attributes());
         this.attributes = groups.attributes(settings.attributes(), this::attributesReceived);
+        this.readiness = new NodeReadiness(settings.self(), groups.store(), callbacks);
         for (ClusterListener each : settings.listeners()) listeners.add(new Subscription(each, true));
     }
 
@@ -228,11 +230,14 @@ final class EventDispatcher implements NodeEvents {
     }
 
     CompletableFuture<Quorum> whenQuorate() {
-        CompletableFuture<Quorum> future = new CompletableFuture<>();
-        long ticket = quorumWaiters.open(future);
-        Quorum now = quorum;
-        if (now != null && now.isQuorate()) quorumWaiters.answer(ticket, callbacks, same -> same.complete(now));
-        return callbacks.future(future);
+        return quorumWaiters.await(callbacks, ticket -> {
+            Quorum now = quorum;
+            if (now != null && now.isQuorate()) quorumWaiters.answer(ticket, callbacks, same -> same.complete(now));
+        });
+    }
+
+    NodeReadiness readiness() {
+        return readiness;
     }
 
     /**
@@ -261,6 +266,7 @@ final class EventDispatcher implements NodeEvents {
         } finally {
             decisionLock.unlock();
         }
+        readiness.stop(closed);
         installed.completeExceptionally(startFailure);
         for (Subscription each : listeners) each.end();
         callbacks.postAlways(() -> started.completeExceptionally(startFailure));
@@ -322,6 +328,7 @@ final class EventDispatcher implements NodeEvents {
     public void configurationApplied(ClusterConfig config) {
         statusTracker.configure(config);
         groups.store().configure(config);
+        readiness.update();
         updateMembers();
     }
 
@@ -370,6 +377,7 @@ final class EventDispatcher implements NodeEvents {
         ViewSnapshot next = statusTracker.view(installedView.quorum());
         boolean first = view == null;
         boolean decided = decide(next.quorum(), next);
+        readiness.viewInstalled(next);
         if (first) firstView.accept(next);
         if (first) installed.complete(next);
         notifyAll(each -> each.onView(next));
@@ -409,6 +417,7 @@ final class EventDispatcher implements NodeEvents {
         groups.store().quorumChanged(changed);
         QuorumSnapshot newest = statusTracker.quorum(changed);
         boolean decided = decide(newest, view);
+        readiness.quorumChanged(newest);
         updateMembers();
         if (decided) for (Subscription each : listeners) each.postQuorum(newest);
         answerQuorumWaiters(newest);

@@ -30,7 +30,24 @@ public interface NodeStore extends AutoCloseable {
     /** Returns the counters. On the event loop. */
     Map<String, Long> counters();
 
+    /** Whether the replica on the disk had data when it was opened. */
+    boolean hadData();
+
     /** Stops before the node leaves the ring, or after it has failed. Idempotent. */
     @Override
     void close();
+
+    /**
+     * What the store contributes to the readiness of its node.
+     *
+     * @param obstacle why the node is not ready, as the end of a sentence; empty if it is
+     * @param isAbsent whether no connected replica knows of a store
+     */
+    record Condition(String obstacle, boolean isAbsent) {
+        public static final Condition READY = new Condition("", false);
+        public static final Condition ABSENT = new Condition(
+                "the cluster has no store yet. It is created when all nodes are members; start them, or run"
+                        + " 'quorate store create'.",
+                true);
+    }
 }

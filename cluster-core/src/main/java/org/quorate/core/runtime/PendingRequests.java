@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -63,6 +64,19 @@ public final class PendingRequests<T> {
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Opens a request that may wait for a long time, and passes its ticket to {@code opened}. Returns the caller's
+     * future; if the caller completes or cancels that, the request is removed.
+     */
+    public CompletableFuture<T> await(Callbacks callbacks, LongConsumer opened) {
+        CompletableFuture<T> reply = new CompletableFuture<>();
+        long ticket = open(reply);
+        if (ticket > 0) opened.accept(ticket);
+        CompletableFuture<T> future = callbacks.future(reply);
+        future.whenComplete((value, failure) -> close(ticket));
+        return future;
     }
 
     /**

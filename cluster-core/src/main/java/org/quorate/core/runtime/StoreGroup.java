@@ -8,6 +8,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.Group;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
+import org.quorate.NodeId;
 import org.quorate.SendResult;
 import org.quorate.core.protocol.RingView;
 import org.quorate.core.protocol.group.GroupService;
@@ -116,6 +117,11 @@ public final class StoreGroup implements ReplicaGroup {
     @Override
     public EventLoop loop() {
         return node.loop();
+    }
+
+    /** Whether a node has a member in the group. */
+    boolean hasMember(NodeId id) {
+        return members.stream().anyMatch(each -> each.node().equals(id));
     }
 
     // events of the node

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
 import org.quorate.StoreReplica;
 import org.quorate.StoreStatus;
+import org.quorate.core.runtime.NodeStore.Condition;
 import org.quorate.core.runtime.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.store.ReplicaStorage.Content;
@@ -41,6 +43,7 @@ final class LocalReplica {
     private final StoreRequests requests;
     private final FlightLog flight;
     private final LeaseDriver leases;
+    private final Consumer<Condition> readiness;
     /** Null before the start, and while the replica is replaced. */
     private @Nullable Running running;
     /** What to do when the replica has been replaced. */
@@ -53,6 +56,7 @@ final class LocalReplica {
     private ReplicaInput.@Nullable Quorate quorum;
     private EventLoop.@Nullable Alarm warning;
     private boolean isWarned;
+    private Condition condition = Condition.ABSENT;
 
     private record Running(ReplicaEngine engine, ReplicaDriver driver) {}
 
@@ -64,7 +68,8 @@ final class LocalReplica {
             Watches watches,
             StoreRequests requests,
             LeaseDriver leases,
-            FlightLog flight) {
+            FlightLog flight,
+            Consumer<Condition> readiness) {
         this.self = self;
         this.group = group;
         this.disk = disk;
@@ -73,6 +78,7 @@ final class LocalReplica {
         this.requests = requests;
         this.flight = flight;
         this.leases = leases;
+        this.readiness = readiness;
     }
 
     /** Starts with the data that readers already see. */
@@ -97,6 +103,29 @@ final class LocalReplica {
         running = new Running(engine, new ReplicaDriver(group, engine, leases, new Host(data)));
         if (configuration != null) accept(configuration);
         if (quorum != null) accept(quorum);
+        reportCondition();
+    }
+
+    /** Runs after each step of the engine, so it does next to nothing while the node stays ready. */
+    private void reportCondition() {
+        boolean isVoting =
+                running != null && running.engine.isVoting() && disk.problem().isEmpty();
+        if (isVoting && condition.obstacle().isEmpty()) return;
+        Condition now = condition(isVoting);
+        if (now.equals(condition)) return;
+        condition = now;
+        readiness.accept(now);
+    }
+
+    private Condition condition(boolean isVoting) {
+        if (running != null && running.engine.isWithoutStore()) return Condition.ABSENT;
+        StoreStatus status = status();
+        if (isVoting && status.replicas().contains(new StoreReplica(self, true, StoreReplica.State.CURRENT)))
+            return Condition.READY;
+        if (status.isWritable() && disk.problem().isEmpty())
+            return new Condition("this node's replica of the store is not a current voter yet.", false);
+        String message = status.message();
+        return new Condition(Character.toLowerCase(message.charAt(0)) + message.substring(1), false);
     }
 
     /** Passes an input to the engine. While the replica is replaced, requests fail. */
@@ -118,6 +147,7 @@ final class LocalReplica {
         if (replaced.size() > 1) return;
         close();
         running = null;
+        reportCondition();
         requests.abandon();
         disk.runInstead(storage -> {
             Content empty = storage.startOver();
@@ -216,6 +246,11 @@ final class LocalReplica {
         public void retired(NodeId node) {
             CompletableFuture<Void> done = retiring.remove(node);
             if (done != null) done.complete(null);
+        }
+
+        @Override
+        public void stepped() {
+            reportCondition();
         }
 
         @Override

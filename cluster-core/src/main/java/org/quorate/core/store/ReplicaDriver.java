@@ -44,6 +44,9 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
 
         /** The store has become read-only on this node. */
         void readOnly(String problem);
+
+        /** The effects of an input have been performed. */
+        default void stepped() {}
     }
 
     private final ReplicaGroup group;
@@ -89,10 +92,12 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
         if (isClosed) return;
         alarm.setAt(engine.deadlineNanos());
         leases.settle(engine.isServing());
-        if (engine.isServing() == isServing) return;
-        isServing = !isServing;
-        if (isServing) host.serving();
-        else host.readOnly(engine.status().problem());
+        if (engine.isServing() != isServing) {
+            isServing = !isServing;
+            if (isServing) host.serving();
+            else host.readOnly(engine.status().problem());
+        }
+        host.stepped();
     }
 
     private void perform(ReplicaEffect effect) {

@@ -43,6 +43,7 @@ public final class StoreService implements NodeStore {
     private final LeaseDriver leases;
     private final LocalReplica replica;
     private final ReplicaAdmin admin;
+    private volatile boolean hadData;
 
     private StoreService(
             EmbeddedClusterManager node,
@@ -62,7 +63,7 @@ public final class StoreService implements NodeStore {
         requests = new StoreRequests(this::submit, callbacks, clock, this::problem);
         long session = UUID.randomUUID().getLeastSignificantBits(); // its variant bits are not 0
         leases = new LeaseDriver(group, new LeaseEngine(self, session, group.config(), leaseTime), this::accept, clock);
-        replica = new LocalReplica(self, group, disk, history, watches, requests, leases, flight);
+        replica = new LocalReplica(self, group, disk, history, watches, requests, leases, flight, node::storeChanged);
         admin = new ReplicaAdmin(group.loop(), replica, history, requests, callbacks, directory);
     }
 
@@ -119,9 +120,15 @@ public final class StoreService implements NodeStore {
     public long open() {
         Content content = storage.load();
         history.restart(content.tree());
+        hadData = content.tree().version() > 0;
         group.loop().execute(() -> replica.begin(content));
         Registration unused = node.addListener(new NodeList(node, self, this::submit));
         return content.state().epoch().ring();
+    }
+
+    @Override
+    public boolean hadData() {
+        return hadData;
     }
 
     @Override

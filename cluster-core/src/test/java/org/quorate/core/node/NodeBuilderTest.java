@@ -17,6 +17,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
 import org.quorate.ClusterConfig;
@@ -103,6 +105,19 @@ class NodeBuilderTest {
                 () -> node("apple", "192.0.2.7").createIfAbsent("orchard").start(),
                 "192.0.2.7");
         assertThat(top.resolve("apple")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatHasJoinedStartsWithTheDataOfTheStore(boolean isPreparedFirst) {
+        try (ClusterManager member = apple().createIfAbsent("orchard").start()) {
+            for (int i = 0; i < 8; i++) get(member.store().put("certificates/" + i, new byte[500_000]));
+            ClusterManager.Builder pear = node("pear", PEAR).joinIfAbsent(request(member));
+            if (isPreparedFirst) assertThat(pear.prepare().isNew()).isTrue();
+            try (ClusterManager joined = pear.start()) {
+                assertThat(joined.store().list("certificates")).hasSize(8);
+            }
+        }
     }
 
     @Test

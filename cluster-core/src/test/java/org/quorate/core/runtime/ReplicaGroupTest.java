@@ -49,6 +49,11 @@ class ReplicaGroupTest {
         nodes.add(node);
         node.attach(new NodeStore() {
             @Override
+            public boolean hadData() {
+                return false;
+            }
+
+            @Override
             public long open() {
                 return STORED_SEQUENCE;
             }

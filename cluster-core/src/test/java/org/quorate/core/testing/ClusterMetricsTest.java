@@ -37,6 +37,7 @@ class ClusterMetricsTest {
             try (TestCluster cluster = TestCluster.start(1)) {
                 new ClusterMetrics(cluster.node(1)).bindTo(registry);
                 assertThat(gauge("quorate.quorum")).isEqualTo(1);
+                until("the node is ready", () -> gauge("quorate.ready") == 1);
             }
             Await.until(
                     Duration.ofSeconds(3),
@@ -61,6 +62,7 @@ class ClusterMetricsTest {
 
             cluster.partition(1);
             assertThat(gauge("quorate.quorum")).isZero();
+            until("the node is not ready", () -> gauge("quorate.ready") == 0);
             assertThat(gauge("quorate.missing")).isEqualTo(2);
             until("link 0 is down", () -> gauge("quorate.members") == 1 && gauge("quorate.link.up", "peer", "2") == 0);
         }

@@ -18,6 +18,7 @@ import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
+import org.quorate.Readiness;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.LinksText;
 import org.quorate.examples.status.StatusJson;
@@ -46,6 +47,7 @@ public final class AgentCommands {
         this.node = node;
         ON_NODE.forEach((name, command) -> commands.put(name, request -> whenStarted(request, command)));
         commands.put("await-quorum", this::awaitQuorum);
+        commands.put("ready", this::ready);
         commands.put("status", this::status);
         commands.putAll(further);
     }
@@ -211,14 +213,40 @@ public final class AgentCommands {
                 status -> answer(request, status, StatusJson::nodes, StatusText::attributes));
     }
 
+    /** Answers when the node is ready, or after the timeout. Also answers if no node is running. */
+    private void ready(AdminRequest request) {
+        long millis = request.timeout(1, MAX_WAIT_MILLIS).toMillis();
+        CompletableFuture<ClusterManager> present = node.get();
+        then(within(millis, present, ClusterManager::whenReady), (ready, failure) -> {
+            Readiness now = failure == null ? ready : readiness();
+            request.succeed(new JsonObject().put("ready", now.isReady()).put("reason", now.message()));
+        });
+    }
+
+    /** Returns the readiness of the node, also while there is none. */
+    private Readiness readiness() {
+        return node.get()
+                .handle((running, failure) -> failure == null
+                        ? running.readiness()
+                        : new Readiness(false, "Not ready: " + Failures.message(failure)))
+                .getNow(new Readiness(false, "Not ready: the node is starting."));
+    }
+
+    /** Waits for the start of the node and then for an event, and withdraws that request after the timeout. */
+    private static <T> CompletableFuture<T> within(
+            long millis, CompletableFuture<ClusterManager> node, Function<ClusterManager, CompletableFuture<T>> event) {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        return node.copy()
+                .orTimeout(millis, TimeUnit.MILLISECONDS)
+                .thenCompose(started -> event.apply(started).orTimeout(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+    }
+
     /** Answers when the node is quorate, or after the timeout with the reason why it is not. */
     private void awaitQuorum(AdminRequest request) {
         Duration timeout = request.timeout(120_000, MAX_WAIT_MILLIS);
         request.progress("waiting for quorum");
         CompletableFuture<ClusterManager> present = node.get();
-        CompletableFuture<Quorum> quorate = present.thenCompose(ClusterManager::whenQuorate)
-                .copy()
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Quorum> quorate = within(timeout.toMillis(), present, ClusterManager::whenQuorate);
         then(quorate, (quorum, failure) -> {
             if (failure == null) request.succeed(StatusJson.quorum(quorum).put("text", quorum.message() + "\n"));
             else if (isTimeout(failure))

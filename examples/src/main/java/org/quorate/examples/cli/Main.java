@@ -51,6 +51,7 @@ public final class Main extends GlobalOptions implements Runnable {
             QuorumCommand.class,
             ExpectedCommand.class,
             AwaitQuorumCommand.class,
+            ReadyCommand.class,
             JoinInfoCommand.class,
             JoinTokenCommand.class,
             JoinPasswordCommand.class,

@@ -32,7 +32,9 @@ final class ConsoleApi {
                 "DELETE /sessions/current",
                 this::logOut,
                 "GET /health/ready",
-                request -> Response.empty(live.isQuorate() ? 200 : 503));
+                request -> Response.empty(live.isQuorate() ? 200 : 503),
+                "GET /health/serving",
+                request -> Response.empty(live.isReady() ? 200 : 503));
         this.routes = new ArrayList<>(clusterRoutes);
         routes.add(new Route(
                 "GET /events",

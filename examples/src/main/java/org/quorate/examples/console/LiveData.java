@@ -80,6 +80,13 @@ final class LiveData implements AutoCloseable {
         };
     }
 
+    boolean isReady() {
+        return node.get()
+                .handle((running, failure) ->
+                        failure == null && running.readiness().isReady())
+                .getNow(false);
+    }
+
     boolean isQuorate() {
         return node.get()
                 .handle((running, failure) -> failure == null && running.isQuorate())

@@ -70,6 +70,11 @@ paths:
       summary: Answers 200 if the node is quorate and otherwise 503, without a body
       security: []
       responses: {"200": {description: Quorate}, "503": {description: Not quorate}, default: *problem}
+  /health/serving:
+    get:
+      summary: Answers 200 if the node is ready, as by quorate ready, and otherwise 503, without a body
+      security: []
+      responses: {"200": {description: Ready}, "503": {description: Not ready}, default: *problem}
   /events:
     get:
       summary: Server-sent events

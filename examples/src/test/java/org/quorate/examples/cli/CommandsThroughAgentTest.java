@@ -70,6 +70,8 @@ class CommandsThroughAgentTest {
         assertThat(run("status --json")).isEqualTo(3);
         assertThat(JsonObject.parse(out.toString().strip()).text("state")).hasValue("STANDALONE");
         assertThat(run("leave")).isEqualTo(3);
+        assertThat(run("ready")).isEqualTo(1);
+        assertThat(out.toString()).contains("Not ready: ");
         assertThat(run("join-info")).isEqualTo(3);
         assertThat(run("create a_b --link0 " + address(140))).isEqualTo(1);
         assertThat(err.toString()).contains("letters, digits and hyphens");
@@ -83,6 +85,8 @@ class CommandsThroughAgentTest {
                         "Link 0: " + address(140),
                         "The agent has started the node.");
         assertThat(run("await-quorum --timeout 60")).isZero();
+        assertThat(run("ready --wait 60s")).isZero();
+        assertThat(out.toString()).endsWith("Ready: the node is quorate, and the store is writable.\n");
         assertThat(run("status")).isZero();
         assertThat(out.toString()).contains("Name:             orchard", "Expected votes:   2");
         assertThat(run("create garden --link0 " + address(140))).isEqualTo(1);

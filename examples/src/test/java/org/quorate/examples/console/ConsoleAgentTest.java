@@ -42,6 +42,7 @@ class ConsoleAgentTest {
                 for (Socket each : slow) each.close();
             }
             assertThat(client.send("GET /health/ready").status()).isEqualTo(503);
+            assertThat(client.send("GET /health/serving").status()).isEqualTo(503);
             agent.ask("console", new JsonObject().put("off", true));
             await().atMost(AgentProcess.TIMEOUT).until(() -> listeningSockets(agent) == 0);
         }

@@ -89,6 +89,21 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         return session == null ? replica.log.store() : session.store();
     }
 
+    /** Whether changes are possible, and a committed entry has made this replica a voter. */
+    public boolean isVoting() {
+        if (session == null || !session.isServing() || !replica.requests.isAllowed()) return false;
+        Electorate electorate = session.agreement().electorate();
+        return electorate.voters().containsKey(replica.id)
+                && (!electorate.isChanging() || electorate.former().containsKey(replica.id));
+    }
+
+    /** Whether neither this replica nor a connected one has a store, or has lost one. */
+    public boolean isWithoutStore() {
+        return store().equals(DurableState.NO_STORE)
+                && replica.log.doubt().isEmpty()
+                && (session == null || session.doubts().waiting().isEmpty());
+    }
+
     /** Whether this replica has the log of a store, and does not only know of one. */
     public boolean hasLog() {
         return !replica.log.store().equals(DurableState.NO_STORE);

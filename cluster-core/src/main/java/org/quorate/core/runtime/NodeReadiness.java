@@ -1,0 +1,131 @@
+package org.quorate.core.runtime;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.Member;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.Quorum;
+import org.quorate.Readiness;
+import org.quorate.View;
+import org.quorate.core.runtime.NodeStore.Condition;
+import org.quorate.spi.EventLoop;
+
+/** Derives the {@link Readiness} of a node from its quorum and its replica. Thread-safe, except as noted. */
+final class NodeReadiness {
+    /** A node joins the group of the store together with the ring. One that is still outside by now keeps no replica. */
+    private static final long JOIN_NANOS = 2_000_000_000L;
+
+    private static final Readiness READY =
+            new Readiness(true, "Ready: the node is quorate, and the store is writable.");
+    private static final Readiness WITHOUT_STORE =
+            new Readiness(true, "Ready: the node is quorate, and the cluster has no store.");
+
+    private final NodeId self;
+    private final StoreGroup group;
+    private final Callbacks callbacks;
+    private final PendingRequests<Readiness> waiters = new PendingRequests<>(PendingRequests.MANY, "readiness");
+
+    /** Not completed by a callback, so threads can wait for it. */
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
+
+    private volatile Readiness present = notReady("the node is starting.");
+    private volatile @Nullable Readiness stopped;
+
+    // confined to the event loop
+    /** Nodes that were members without a replica, such as daemons. While they are listed, no store is created. */
+    private final Set<NodeId> withoutReplica = new HashSet<>();
+
+    private Condition store = Condition.ABSENT;
+    private @Nullable View view;
+    private @Nullable Quorum quorum;
+    private EventLoop.@Nullable Alarm joined;
+
+    NodeReadiness(NodeId self, StoreGroup group, Callbacks callbacks) {
+        this.self = self;
+        this.group = group;
+        this.callbacks = callbacks;
+    }
+
+    Readiness get() {
+        Readiness last = stopped;
+        return last == null ? present : last;
+    }
+
+    CompletableFuture<Readiness> whenReady() {
+        return waiters.await(callbacks, ticket -> {
+            Readiness now = get();
+            if (now.isReady()) waiters.answer(ticket, callbacks, same -> same.complete(now));
+        });
+    }
+
+    /** Completes on the event loop when the node is ready for the first time. Wait for it, but add no stages. */
+    CompletableFuture<Void> first() {
+        return first;
+    }
+
+    void stop(ClusterException why) {
+        stopped = notReady(why.getMessage() + ".");
+        first.completeExceptionally(why);
+        waiters.stop(why, callbacks::postAlways);
+    }
+
+    // on the event loop
+
+    void viewInstalled(View installed) {
+        view = installed;
+        group.loop().execute(this::setAlarm); // the first view can come before the loop offers alarms
+        quorumChanged(installed.quorum());
+    }
+
+    private void setAlarm() {
+        if (joined == null) joined = group.loop().newAlarm(this::findNodesWithoutReplica);
+        joined.setAt(group.loop().nowNanos() + JOIN_NANOS);
+    }
+
+    void quorumChanged(Quorum decision) {
+        quorum = decision;
+        update();
+    }
+
+    void storeChanged(Condition condition) {
+        store = condition;
+        update();
+    }
+
+    private void findNodesWithoutReplica() {
+        if (view != null) view.members().stream().map(Member::id).forEach(withoutReplica::add);
+        update();
+    }
+
+    /** Decides again, also after a change of the configuration. */
+    void update() {
+        if (quorum == null) return;
+        withoutReplica.removeIf(
+                each -> group.hasMember(each) || group.config().node(each).isEmpty());
+        Readiness now = decide(quorum);
+        present = now;
+        if (!now.isReady()) return;
+        first.complete(null);
+        waiters.answerAll(callbacks, each -> each.complete(now));
+    }
+
+    private Readiness decide(Quorum decision) {
+        if (!decision.isQuorate())
+            return notReady("the node is not quorate: " + decision.state().message());
+        int configured = group.config().node(self).map(NodeConfig::votes).orElse(0);
+        for (var each : decision.state().votes())
+            if (each.node().equals(self) && each.votes() < configured)
+                return notReady("the node has " + each.votes() + " of its " + configured
+                        + " votes; restore them with 'quorate quorum votes', or restart it.");
+        if (store.isAbsent() && !withoutReplica.isEmpty()) return WITHOUT_STORE;
+        return store.obstacle().isEmpty() ? READY : notReady(store.obstacle());
+    }
+
+    private static Readiness notReady(String why) {
+        return new Readiness(false, "Not ready: " + why);
+    }
+}
