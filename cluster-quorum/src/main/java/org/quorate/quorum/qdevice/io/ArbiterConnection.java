@@ -8,7 +8,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +24,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.quorate.quorum.qdevice.DeviceInput;
 import org.quorate.quorum.qdevice.DeviceOptions;
 import org.quorate.quorum.qdevice.wire.Message;
@@ -123,12 +128,29 @@ final class ArbiterConnection {
                 } catch (EOFException closed) {
                     fail("it closed the connection");
                 } catch (IOException | InterruptedException | RuntimeException failure) {
-                    fail(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+                    fail(reason(failure));
                 }
             });
         } catch (RejectedExecutionException fullOrClosed) {
             fail("it does not read its messages");
         }
+    }
+
+    private String reason(Exception failure) {
+        if (failure instanceof UnknownHostException) return "its name cannot be resolved";
+        // The JDK puts the names of its classes into the messages of nested exceptions.
+        Throwable deepest = failure;
+        while (deepest.getCause() != null) deepest = deepest.getCause();
+        if (deepest instanceof CertificateExpiredException || deepest instanceof CertificateNotYetValidException) {
+            advice = "check the clocks of this node and the arbiter";
+            return "its certificate is not valid at this time";
+        }
+        if (failure instanceof SSLException && failure.getCause() instanceof CertificateException) {
+            advice = "restore the directory ca of the former one, or run 'quorate qdevice remove' and 'quorate qdevice"
+                    + " setup'";
+            return "its certificate shows that it is another arbiter than the one that was set up";
+        }
+        return Objects.requireNonNullElse(deepest.getMessage(), "the connection broke");
     }
 
     private void fail(String why) {
