@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.ClusterException;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.files.Disk;
 import org.quorate.core.join.auth.JoinToken;
@@ -37,14 +38,22 @@ public final class ArbiterTokens {
             "the token is wrong, expired or already used; create one with createToken or 'quorate qnetd token'";
 
     private final ArbiterAuthority authority;
+    private final ArbiterClusters clusters;
     private final TokenFile tokens;
     private final ScramAuthenticator authenticator;
     private final Clock clock;
     private final SecureRandom random;
 
     /** Keeps the tokens in {@code directory}. */
-    public ArbiterTokens(ArbiterAuthority authority, Path directory, Disk disk, Clock clock, SecureRandom random) {
+    public ArbiterTokens(
+            ArbiterAuthority authority,
+            ArbiterClusters clusters,
+            Path directory,
+            Disk disk,
+            Clock clock,
+            SecureRandom random) {
         this.authority = authority;
+        this.clusters = clusters;
         this.tokens = new TokenFile(directory, disk, clock, random);
         byte[] secret = new byte[32];
         random.nextBytes(secret);
@@ -89,18 +98,45 @@ public final class ArbiterTokens {
         Optional<String> token = authenticate(connection);
         if (token.isEmpty()) return refuse(connection, WRONG_TOKEN);
         timeout.setKnown();
-        Optional<PublicKey> key = CertificateRequest.key(
-                connection.receive(JoinMessage.Certify.class).request());
-        if (key.isEmpty()) return JoinCounter.DROPPED_MALFORMED;
+        JoinMessage.Certify wanted = connection.receive(JoinMessage.Certify.class);
         String intended = tokens.subject(token.get());
         if (!intended.isEmpty() && !intended.equals(cluster))
             return refuse(connection, "the token is for the cluster " + intended + "; create one for " + cluster);
-        if (!tokens.use(token.get(), CertificateRequest.joiner(key.get()))) return refuse(connection, WRONG_TOKEN);
-        tokens.delete(token.get());
-        X509Certificate certificate = authority.issue(key.get(), intended);
-        LOG.info("issued the certificate {} to the cluster {}", Fingerprint.of(certificate), intended);
-        connection.send(new JoinMessage.Certified(Pem.string(authority.certificate()), Pem.string(certificate)));
-        return JoinCounter.ADMITTED;
+        boolean isPreview = wanted.request().isEmpty();
+        Optional<PublicKey> key = isPreview ? Optional.empty() : CertificateRequest.key(wanted.request());
+        if (key.isEmpty() && !isPreview) return JoinCounter.DROPPED_MALFORMED;
+        JoinMessage answer = answer(token.get(), intended, wanted, key);
+        connection.send(answer);
+        if (!(answer instanceof JoinMessage.Refused refused))
+            return isPreview ? JoinCounter.CONFIRMED : JoinCounter.ADMITTED;
+        return switch (refused.reason()) {
+            case CREDENTIAL -> JoinCounter.REFUSED_CREDENTIAL;
+            case CHECKS -> JoinCounter.REFUSED_CHECKS;
+            default -> JoinCounter.FAILED;
+        };
+    }
+
+    /** Decides one request at a time, so that two clusters cannot both get a name. A preview has no key. */
+    private synchronized JoinMessage answer(
+            String token, String cluster, JoinMessage.Certify wanted, Optional<PublicKey> key) {
+        try {
+            String objection = clusters.objection(cluster, wanted.owner());
+            if (!objection.isEmpty() && !wanted.force())
+                return JoinMessage.Refused.of(
+                        JoinRefusal.CHECKS,
+                        objection + "; use another arbiter, or confirm with force that the other cluster is gone");
+            if (key.isEmpty()) return new JoinMessage.Certified("", "", objection);
+            if (!tokens.use(token, CertificateRequest.joiner(key.get())))
+                return JoinMessage.Refused.of(JoinRefusal.CREDENTIAL, WRONG_TOKEN);
+            tokens.delete(token);
+            X509Certificate certificate = authority.issue(key.get(), cluster);
+            clusters.assign(cluster, wanted.owner());
+            LOG.info("issued the certificate {} to the cluster {}", Fingerprint.of(certificate), cluster);
+            return new JoinMessage.Certified(Pem.string(authority.certificate()), Pem.string(certificate), objection);
+        } catch (ClusterException failed) {
+            LOG.warn("could not issue a certificate: {}", failed.getMessage());
+            return JoinMessage.Refused.of(JoinRefusal.FAILED, String.valueOf(failed.getMessage()));
+        }
     }
 
     /** Returns the number of the token that the peer has proved to know. */

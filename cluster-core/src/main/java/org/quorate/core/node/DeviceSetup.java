@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
@@ -24,6 +25,7 @@ final class DeviceSetup {
     private final QuorumDeviceConfig device;
     private final ChangeOptions options;
     private final long deadlineNanos;
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     DeviceSetup(ClusterManager node, MemberServices services, QuorumDeviceConfig device, ChangeOptions options) {
         if (device.usesTls()
@@ -40,16 +42,42 @@ final class DeviceSetup {
     CompletableFuture<ChangeReport> run() {
         var edit = new ConfEdit.AddDevice(device.options(), options.isForced());
         CompletableFuture<ChangeReport> made = services.changes().addDevice(edit, this::certificates, options);
-        return options.isDryRun() ? made : made.thenCompose(this::awaitVote);
+        return options.isDryRun()
+                ? made.thenApplyAsync(this::preview, DeviceSetup::inBackground)
+                : made.thenCompose(this::awaitVote);
+    }
+
+    private static void inBackground(Runnable task) {
+        OwnThread.newThread("cluster-admin", task).start();
+    }
+
+    private String cluster() {
+        return CorosyncConf.parse(services.changes().storedText(), "corosync.conf")
+                .toClusterConfig()
+                .clusterName();
+    }
+
+    private ArbiterClient arbiter() {
+        String owner = services.authority();
+        return new ArbiterClient(
+                device.host(),
+                device.setupPort(),
+                cluster(),
+                owner,
+                options.isForced(),
+                services.host(),
+                warnings::add);
+    }
+
+    private ChangeReport preview(ChangeReport report) {
+        device.token().ifPresent(token -> arbiter().preview(token));
+        return withWarnings(report);
     }
 
     private Optional<DeviceCertificates> certificates() {
-        String cluster = CorosyncConf.parse(services.changes().storedText(), "corosync.conf")
-                .toClusterConfig()
-                .clusterName();
         return device.token()
-                .map(token -> ArbiterClient.request(device.host(), device.setupPort(), token, cluster, services.host()))
-                .or(() -> device.certificates().map(DeviceCertificates::read).map(read -> read.checkedFor(cluster)));
+                .map(token -> arbiter().request(token))
+                .or(() -> device.certificates().map(DeviceCertificates::read).map(read -> read.checkedFor(cluster())));
     }
 
     private CompletableFuture<ChangeReport> awaitVote(ChangeReport report) {
@@ -63,16 +91,21 @@ final class DeviceSetup {
                 .thenApplyAsync(
                         hasVoted -> {
                             listener.close();
-                            return hasVoted ? report : withoutVote(report);
+                            if (!hasVoted)
+                                warnings.add("the quorum device does not vote yet: "
+                                        + node.quorum()
+                                                .device()
+                                                .map(QuorumDeviceStatus::message)
+                                                .orElse("this node has not reloaded"));
+                            return withWarnings(report);
                         },
-                        task -> OwnThread.newThread("cluster-admin", task).start());
+                        DeviceSetup::inBackground);
     }
 
-    private ChangeReport withoutVote(ChangeReport report) {
-        List<String> warnings = new ArrayList<>(report.warnings());
-        warnings.add("the quorum device does not vote yet: "
-                + node.quorum().device().map(QuorumDeviceStatus::message).orElse("this node has not reloaded"));
+    private ChangeReport withWarnings(ChangeReport report) {
+        List<String> all = new ArrayList<>(report.warnings());
+        all.addAll(warnings);
         return new ChangeReport(
-                report.change(), report.configVersion(), warnings, report.problems(), report.before(), report.after());
+                report.change(), report.configVersion(), all, report.problems(), report.before(), report.after());
     }
 }

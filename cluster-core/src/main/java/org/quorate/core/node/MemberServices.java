@@ -30,6 +30,7 @@ import org.quorate.core.join.JoinServer;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
+import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.probe.ClusterProbes;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.EmbeddedClusterManager;
@@ -149,6 +150,11 @@ final class MemberServices implements AutoCloseable {
                 .report();
         changes.publishRenewedCertificate();
         return report;
+    }
+
+    /** Returns the fingerprint of the cluster's authority, which no other cluster has. */
+    String authority() {
+        return Fingerprint.of(NodeDirectory.at(environment.dataDir()).authority());
     }
 
     LocalHost host() {

@@ -21,6 +21,7 @@ import org.quorate.core.files.DirectoryLock;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
+import org.quorate.core.join.ArbiterClusters;
 import org.quorate.core.join.ArbiterTokens;
 import org.quorate.core.join.JoinServer;
 import org.quorate.core.pki.ArbiterAuthority;
@@ -70,9 +71,15 @@ final class RunningArbiter implements Arbiter {
             new DurableFiles(disk).createDirectories(directory);
             lock = DirectoryLock.take(directory.toRealPath());
             ArbiterAuthority authority = ArbiterDirectory.authority(directory, disk, Clock.systemUTC(), random);
-            ArbiterTokens tokens = new ArbiterTokens(authority, directory, disk, Clock.systemUTC(), random);
             var tls = new ArbiterProvider.Tls(authority.serverContext(), requiresTls, true);
             votes = provider.start(forVotes, Optional.of(tls), ArbiterProvider.Limits.DEFAULT);
+            ArbiterProvider.Server running = votes;
+            var clusters = new ArbiterClusters(
+                    directory,
+                    disk,
+                    name -> running.status().clusters().stream()
+                            .anyMatch(each -> each.name().equals(name)));
+            ArbiterTokens tokens = new ArbiterTokens(authority, clusters, directory, disk, Clock.systemUTC(), random);
             setup = JoinServer.start(tokens, forSetup, task -> OwnThread.newThread("arbiter-setup", task));
             started = new RunningArbiter(lock, authority, tokens, votes, setup);
             return started;

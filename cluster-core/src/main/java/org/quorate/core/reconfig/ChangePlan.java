@@ -160,6 +160,8 @@ final class ChangePlan {
         if (text == null) return planned(wish, "", before, Optional.empty(), false, 0);
         CorosyncConf fresh = CorosyncConf.parse(text, "the new configuration");
         ClusterConfig after = fresh.toClusterConfig();
+        if (DeviceChecks.misplaced(before, host).isEmpty())
+            DeviceChecks.misplaced(after, host).ifPresent(warnings::add);
         int removed = removed(after);
         Roster roster = roster(after, text, removed, wish);
         boolean mayHaveKey = removed != 0 || idOf(before, edit) != 0; // a machine that is not a member afterwards

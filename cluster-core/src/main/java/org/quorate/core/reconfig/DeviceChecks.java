@@ -5,11 +5,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
+import org.quorate.NodeConfig;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.reconfig.Objection.Kind;
 
@@ -32,6 +34,28 @@ final class DeviceChecks {
                         Kind.NODE_OFFLINE,
                         "node " + node.displayName() + " is offline; start it, or confirm with force that it is off"))
                 .toList();
+    }
+
+    /** Warns if the device is where it fails together with a node. Blocks while it resolves host names. */
+    static Optional<String> misplaced(ClusterConfig config, LocalHost host) {
+        if (!hasDevice(config)) return Optional.empty();
+        String name = config.quorumOptions().getOrDefault("device.net.host", "");
+        List<InetAddress> device = host.resolve(name);
+        boolean isOnLoopback = device.stream().anyMatch(InetAddress::isLoopbackAddress);
+        String onANode = "; if that machine fails, the others lose its vote and that of the device. Run the arbiter on"
+                + " a machine that is no node";
+        for (NodeConfig node : config.nodes()) {
+            List<InetAddress> links = node.addresses().values().stream()
+                    .flatMap(each -> host.resolve(each).stream())
+                    .toList();
+            if (!Collections.disjoint(links, device))
+                return Optional.of("the quorum device " + name + " is on node " + node.displayName() + onANode);
+            if (isOnLoopback && links.stream().anyMatch(each -> !each.isLoopbackAddress()))
+                return Optional.of("the quorum device " + name + " is another machine for each node, and two arbiters"
+                        + " can vote for different halves; use an address that all nodes reach");
+        }
+        if (isOnLoopback || Collections.disjoint(host.addresses(), device)) return Optional.empty();
+        return Optional.of("the quorum device " + name + " is on this node" + onANode);
     }
 
     /** Objects if this node cannot connect to the device of {@code config}. Blocks for up to 3 s for each address. */

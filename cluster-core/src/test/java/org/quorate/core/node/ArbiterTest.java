@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.Arbiter;
 import org.quorate.core.files.DeviceCertificates;
+import org.quorate.core.formats.Samples;
 import org.quorate.core.join.ArbiterClient;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.pki.ArbiterAuthority;
@@ -107,6 +109,43 @@ class ArbiterTest {
     }
 
     @Test
+    void aNameStaysWithItsClusterUntilAnotherOneIsForced() {
+        try (Arbiter arbiter = builder("a").start()) {
+            request(arbiter.setupPort(), token(arbiter), "orchard");
+        }
+        try (Arbiter arbiter = builder("a").start()) {
+            int port = arbiter.setupPort();
+            request(port, token(arbiter), "orchard"); // the same cluster, again
+            List<String> warnings = new ArrayList<>();
+            String token = token(arbiter);
+            var second = new ArbiterClient(HOST, port, "orchard", "second", false, new SystemHost(), warnings::add);
+            second.preview(token);
+            assertThat(warnings).singleElement().asString().contains("another cluster named orchard", "force");
+            assertThatThrownBy(() -> second.request(token)).hasMessageContaining("another cluster named orchard");
+
+            warnings.clear();
+            new ArbiterClient(HOST, port, "orchard", "second", true, new SystemHost(), warnings::add).request(token);
+            assertThat(warnings).singleElement().asString().contains("another cluster named orchard");
+            assertThatThrownBy(() -> request(port, token(arbiter), "orchard")).hasMessageContaining("another cluster");
+        }
+    }
+
+    @Test
+    void theListOfClustersKeepsItsFormat() throws IOException {
+        Path file = directory.resolve("a/clusters.json");
+        try (Arbiter arbiter = builder("a").start()) {
+            request(arbiter.setupPort(), token(arbiter), "orchard");
+            Samples.of("arbiter-clusters", 1).assertWritten("one", Files.readAllBytes(file));
+            Files.writeString(file, "{\"format\":2}");
+            assertThatThrownBy(() -> request(arbiter.setupPort(), token(arbiter), "orchard"))
+                    .hasMessageContaining("has format 2");
+            Files.writeString(file, "{");
+            assertThatThrownBy(() -> request(arbiter.setupPort(), token(arbiter), "orchard"))
+                    .hasMessageContainingAll("clusters.json cannot be read", "delete it");
+        }
+    }
+
+    @Test
     void aFailedStartReleasesTheDirectory() {
         try (Arbiter first = builder("a").start()) {
             assertThatThrownBy(builder("a")::start).hasMessageContaining("is in use");
@@ -155,6 +194,6 @@ class ArbiterTest {
     }
 
     private static DeviceCertificates request(int port, String token, String cluster) {
-        return ArbiterClient.request(HOST, port, token, cluster, new SystemHost());
+        return new ArbiterClient(HOST, port, cluster, "first", false, new SystemHost(), warning -> {}).request(token);
     }
 }

@@ -101,6 +101,48 @@ class QuorumDeviceSetupTest {
 
     @Test
     @Tag("long")
+    void aReinstalledArbiterIsNamedAsAnotherOne(@TempDir Path empty) {
+        get(admin().setQuorumDevice(device()));
+        arbiter.close();
+        try (Arbiter other = Arbiter.builder()
+                .dataDir(empty)
+                .address("127.0.0.1")
+                .port(arbiter.port())
+                .setupPort(0)
+                .start()) {
+            assertThat(other.port()).isEqualTo(arbiter.port());
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(nodes.node("apple")
+                                    .quorum()
+                                    .device()
+                                    .orElseThrow()
+                                    .message())
+                            .contains("another arbiter", "qdevice remove", "qdevice setup")
+                            .doesNotContain("Exception", "PKIX"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSecondClusterOfTheSameNameIsRefusedWhileTheFirstIsOff() {
+        get(admin().setQuorumDevice(device()));
+        nodes.node("pear").close();
+        nodes.node("apple").close();
+        nodes.join("fig", nodes.first("plum", "orchard"));
+        nodes.awaitTogether("plum", "fig");
+        ClusterAdmin second = nodes.node("plum").admin();
+        assertThat(get(second.with(ChangeOptions.DEFAULT.dryRun()).setQuorumDevice(device()))
+                        .warnings())
+                .anyMatch(each -> each.contains("another cluster named orchard"));
+        assertThatThrownBy(() -> get(second.setQuorumDevice(device())))
+                .hasMessageContaining("another cluster named orchard");
+        nodes.open("apple");
+        nodes.open("pear");
+        awaitVotes(3, "apple", "pear");
+    }
+
+    @Test
+    @Tag("long")
     void absentAndNewNodesGetTheCertificate() {
         nodes.node("pear").close();
         nodes.awaitMembers(1, "apple");

@@ -157,17 +157,28 @@ public sealed interface JoinMessage {
     /**
      * Requests a certificate from an arbiter, in place of {@link Check}.
      *
-     * @param request PKCS#10 in Base64
+     * @param request PKCS#10 in Base64; empty for a preview, which uses no token and gets no certificate
+     * @param owner the fingerprint of the cluster's authority, which tells clusters of the same name apart; may be empty
+     * @param force whether to take the name from another cluster
      */
-    record Certify(String request) implements JoinMessage {}
+    record Certify(String request, String owner, boolean force) implements JoinMessage {
+        public Certify(String request) {
+            this(request, "", false);
+        }
+    }
 
     /**
      * The arbiter's answer to {@link Certify}.
      *
      * @param authority the certificate of the arbiter's authority in PEM
      * @param certificate the cluster's certificate in PEM
+     * @param warning for users; empty if there is none
      */
-    record Certified(String authority, String certificate) implements JoinMessage {}
+    record Certified(String authority, String certificate, String warning) implements JoinMessage {
+        public Certified(String authority, String certificate) {
+            this(authority, certificate, "");
+        }
+    }
 
     /** Requests the current configuration and key. */
     record Renew() implements JoinMessage {}

@@ -19,6 +19,7 @@ import org.quorate.core.json.JsonObject.Malformed;
 public final class JoinMessageCodec {
     private static final int NAME_CHARS = 255;
     private static final int ADDRESS_CHARS = 255;
+    private static final int OWNER_CHARS = 128;
     private static final int PROOF_CHARS = 512;
     private static final int REQUEST_CHARS = 8192;
     private static final int PEM_CHARS = 16_384;
@@ -78,9 +79,16 @@ public final class JoinMessageCodec {
             case "commit" -> new JoinMessage.Commit(reports(in));
             case "admitted" -> admitted(in);
             case "finished" -> new JoinMessage.Finished(in.isTrue("joined"));
-            case "certify" -> new JoinMessage.Certify(in.string("request", REQUEST_CHARS));
+            case "certify" ->
+                new JoinMessage.Certify(
+                        in.string("request", REQUEST_CHARS),
+                        in.stringOrEmpty("owner", OWNER_CHARS),
+                        in.isTrue("force"));
             case "certified" ->
-                new JoinMessage.Certified(in.string("authority", PEM_CHARS), in.string("certificate", PEM_CHARS));
+                new JoinMessage.Certified(
+                        in.string("authority", PEM_CHARS),
+                        in.string("certificate", PEM_CHARS),
+                        readable(in.stringOrEmpty("warning", JoinMessage.MAX_SENTENCE_CHARS)));
             case "renew" -> new JoinMessage.Renew();
             case "current" ->
                 new JoinMessage.Current(
@@ -158,10 +166,14 @@ public final class JoinMessageCodec {
                     .with("retryAfterMillis", m.retryAfterMillis());
         if (message instanceof JoinMessage.Finished m)
             return out.with("is", "finished").with("joined", m.joined());
-        if (message instanceof JoinMessage.Certify m)
-            return out.with("is", "certify").with("request", m.request());
-        if (message instanceof JoinMessage.Certified m)
-            return out.with("is", "certified").with("authority", m.authority()).with("certificate", m.certificate());
+        if (message instanceof JoinMessage.Certify m) {
+            out.with("is", "certify").with("request", m.request());
+            return m.owner().isEmpty() ? out : out.with("owner", m.owner()).with("force", m.force());
+        }
+        if (message instanceof JoinMessage.Certified m) {
+            out.with("is", "certified").with("authority", m.authority()).with("certificate", m.certificate());
+            return m.warning().isEmpty() ? out : out.with("warning", m.warning());
+        }
         return out.with("is", "renew");
     }
 
