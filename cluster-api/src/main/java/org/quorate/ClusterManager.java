@@ -199,7 +199,8 @@ public interface ClusterManager extends AutoCloseable {
     }
 
     /**
-     * Stops the node within five seconds and releases all threads, sockets and files. It stays on the node list and
+     * Stops the node and releases all threads, sockets and files. Takes at most five seconds, plus the longest
+     * {@link LockOptions#stopTime(Duration)} that a holder of a lock has declared. The node stays on the node list and
      * continues when it is started again. In a callback, begins to stop and returns. Interruption does not abort this
      * method. Idempotent; never throws.
      */
@@ -343,7 +344,11 @@ public interface ClusterManager extends AutoCloseable {
          */
         ClusterManager start();
 
-        /** Starts the node like {@link #start} on a thread of its own. */
+        /**
+         * Starts the node like {@link #start} on a thread of its own. The node is closed if the future was cancelled or has
+         * timed out. After any other wait that ended early, a node without listeners is closed unless it is collected
+         * within three seconds, like a lease of {@link LockService#acquire}.
+         */
         CompletableFuture<ClusterManager> startAsync();
 
         /**

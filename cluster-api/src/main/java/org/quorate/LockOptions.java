@@ -80,7 +80,8 @@ public final class LockOptions {
 
     /**
      * Sets how long the holder needs to stop, 1 ms to one day; see {@link Lease#onExpiring}. More than the default may
-     * require a longer {@link ClusterManager.Builder#leaseTime}.
+     * require a longer {@link ClusterManager.Builder#leaseTime}. {@link ClusterManager#close} waits this long for the
+     * holder to close its lease.
      */
     public LockOptions stopTime(Duration time) {
         if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0)

@@ -100,6 +100,7 @@ final class Campaign {
 
     private void serve(Round own, Term term) {
         wasAccepted = true;
+        own.lease.useBy(Thread.currentThread());
         own.lease.mustMove.thenRunAsync(own.stop::raise, workers);
         own.lease.closed.thenRun(own.stop::raise);
         String failure = own.lease.isValid() && !own.stop.isRaised() ? term.run(own.lease, own.stop) : "";

@@ -98,7 +98,7 @@ final class Fence {
         if (left > longestStopNanos) return Math.min(PERIOD_NANOS, left - longestStopNanos);
         long pause = PERIOD_NANOS;
         for (LocalLease each : open) {
-            if (!each.isValid()) continue;
+            if (each.remainingNanos() == 0) continue;
             if (until != validUntilNanos) return 0; // renewed meanwhile, and this lease may be new
             if (left <= each.stopNanos()) askToStop(each, until);
             pause = Math.min(pause, left > each.stopNanos() ? left - each.stopNanos() : left);

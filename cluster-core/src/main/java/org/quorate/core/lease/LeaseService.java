@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.ClusterLock;
 import org.quorate.FenceListener;
 import org.quorate.LeaderElection;
 import org.quorate.Lease;
@@ -65,6 +65,8 @@ public final class LeaseService implements NodeLeases, LockService {
     private final Queries queries;
     private final Holders holders;
     private final LocalLeases leases;
+    private final Acquisitions acquisitions;
+    private final ThreadLocks threadLocks;
     private final ServiceNotes notes;
     private final ServiceControl services;
     /** The newest campaign for each name. */
@@ -81,6 +83,8 @@ public final class LeaseService implements NodeLeases, LockService {
         queries = new Queries(driver);
         holders = new Holders(driver.loop(), workers);
         leases = new LocalLeases(self, store, settings, workers, queries);
+        acquisitions = new Acquisitions(leases, workers, queries, node::inCallback);
+        threadLocks = new ThreadLocks(leases, acquisitions::warnIfHeldByCaller, node::inCallback);
         notes = new ServiceNotes(node, self, store.forCluster(), driver.loop());
         services = new ServiceControl(node, store, queries, workers, notes);
     }
@@ -120,38 +124,23 @@ public final class LeaseService implements NodeLeases, LockService {
 
     @Override
     public CompletableFuture<Lease> acquire(String name, LockOptions options) {
-        return request(name, options, false, lease -> handOver(lease, lease.granted, lease));
-    }
-
-    private <T> CompletableFuture<T> request(
-            String name, LockOptions options, boolean isTry, Function<LocalLease, CompletableFuture<T>> result) {
-        checked(name);
-        requireNonNull(options);
-        return workers.unlessBacklog(
-                LeaseTable.MAX_CLAIMS, () -> result.apply(leases.request(name, options, isTry, Optional.empty())));
+        return request(name, options, () -> acquisitions.acquire(name, options));
     }
 
     @Override
     public CompletableFuture<Optional<Lease>> tryAcquire(String name, LockOptions options) {
-        return request(name, options, true, this::tried);
+        return request(name, options, () -> acquisitions.tryAcquire(name, options));
     }
 
-    private CompletableFuture<Optional<Lease>> tried(LocalLease lease) {
-        CompletableFuture<Optional<Lease>> result = lease.granted.handle((held, failure) -> {
-            if (failure == null) return Optional.of(held);
-            if (failure instanceof ClusterException why && why.code() == Code.REFUSED) return Optional.empty();
-            throw new CompletionException(failure);
-        });
-        return handOver(lease, result, Optional.of(lease));
+    private <T> CompletableFuture<T> request(String name, LockOptions options, Supplier<CompletableFuture<T>> start) {
+        checked(name);
+        requireNonNull(options);
+        return workers.unlessBacklog(LeaseTable.MAX_CLAIMS, start);
     }
 
-    /** Closes the lease if the application's future ends in any other way than with {@code success}. */
-    private <T> CompletableFuture<T> handOver(LocalLease lease, CompletableFuture<T> result, T success) {
-        CompletableFuture<T> future = workers.publish(result);
-        future.whenComplete((value, failure) -> {
-            if (!success.equals(value)) lease.close();
-        });
-        return future;
+    @Override
+    public ClusterLock reentrantLock(String name, LockOptions options) {
+        return threadLocks.of(checked(name), requireNonNull(options));
     }
 
     @Override
@@ -283,8 +272,22 @@ public final class LeaseService implements NodeLeases, LockService {
     }
 
     @Override
+    public boolean hasDeclaredStopTime() {
+        return leases.hasDeclaredStopTime();
+    }
+
+    @Override
+    public void stopHolders() {
+        leases.stopHolders(stopped());
+    }
+
+    private ClusterException stopped() {
+        return new ClusterException(Code.CLOSED, "node " + self + " has stopped");
+    }
+
+    @Override
     public void close() {
-        ClusterException why = new ClusterException(Code.CLOSED, "node " + self + " has stopped");
+        ClusterException why = stopped();
         leases.close(why, node.state() == NodeState.MEMBER);
         queries.stop(why);
         closed.complete(null);

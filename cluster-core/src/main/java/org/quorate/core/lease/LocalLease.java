@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,8 @@ final class LocalLease implements Lease {
 
     /** Completes when the application may use the lease; fails if the request is rejected or withdrawn. */
     final CompletableFuture<Lease> granted = new CompletableFuture<>();
-    /** Completes when the table has taken the request. */
-    final CompletableFuture<Void> queued = new CompletableFuture<>();
+    /** Completes when the table has taken the request, with whether the lock was free. */
+    final CompletableFuture<Boolean> queued = new CompletableFuture<>();
     /** Completes when the service has to move. */
     final CompletableFuture<Void> mustMove = new CompletableFuture<>();
 
@@ -42,6 +43,9 @@ final class LocalLease implements Lease {
 
     final CompletableFuture<Void> gone = new CompletableFuture<>();
 
+    /** Whether the log says that its thread waits for a lock that it holds. */
+    final AtomicBoolean wasWarned = new AtomicBoolean();
+
     final LeaseInput.Acquire asked;
     private final Owner owner;
     private final Workers workers;
@@ -50,6 +54,8 @@ final class LocalLease implements Lease {
     /** By when the holder was asked to stop; null until then. */
     private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
 
+    private volatile @Nullable Thread user;
+    private volatile boolean isInUse;
     private volatile long token;
     private volatile long stopNanos;
 
@@ -62,6 +68,20 @@ final class LocalLease implements Lease {
     void hold(long fencingToken, long nanosToStop) {
         stopNanos = nanosToStop;
         token = fencingToken;
+    }
+
+    /** Notes the thread that has asked for the lease or received it. It may pass it on unnoticed. */
+    void useBy(Thread thread) {
+        user = thread;
+    }
+
+    boolean isUsedBy(Thread thread) {
+        return thread.equals(user);
+    }
+
+    /** Whether the application has asked if it may act, or wants to know when it has to stop. */
+    boolean isInUse() {
+        return isInUse;
     }
 
     long stopNanos() {
@@ -114,16 +134,17 @@ final class LocalLease implements Lease {
 
     @Override
     public boolean isValid() {
-        return remainingNanos() > 0;
+        return !remaining().isZero();
     }
 
     @Override
     public Duration remaining() {
+        if (!isInUse) isInUse = true;
         return Duration.ofNanos(remainingNanos());
     }
 
     /** The first caller that sees the lease expired ends it, so a later renewal cannot revive it. */
-    private long remainingNanos() {
+    long remainingNanos() {
         long left = owner.validUntilNanos() - System.nanoTime();
         if (left <= 0) ended.complete(LeaseEnd.EXPIRED);
         return ended.isDone() ? 0 : left;
@@ -144,6 +165,7 @@ final class LocalLease implements Lease {
     public Registration onExpiring(Consumer<Duration> action) {
         Runnable stop = () -> action.accept(timeToStop());
         hasStopAction = true;
+        isInUse = true;
         stopActions.add(stop);
         if (wasAskedToStop()) runStopActions();
         return () -> stopActions.remove(stop);

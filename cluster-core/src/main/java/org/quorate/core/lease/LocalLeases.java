@@ -29,15 +29,18 @@ import org.quorate.core.store.lease.LeaseTable;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.system.OwnThread;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The requests and leases of this node: passes them to the engine, and its effects to them. Thread-safe. */
 final class LocalLeases implements LocalLease.Owner {
-    /** How long holders may take to stop when the node is closed. */
+    /** How long holders may take to stop when the node is closed, unless they have declared more. */
     private static final long STOP_MILLIS = 1500;
     /** How long the cluster may take to free their locks after that. */
     private static final long RELEASE_MILLIS = 500;
 
     private static final int MAX_FAILURE_CHARS = 300;
+    private static final Logger LOG = LoggerFactory.getLogger(LocalLeases.class);
 
     private final LeaseDriver driver;
     private final ClusterStore store;
@@ -47,12 +50,15 @@ final class LocalLeases implements LocalLease.Owner {
     private final Fence fence;
     private final Watchdog watchdog;
     private final Map<Long, LocalLease> requests = new ConcurrentHashMap<>();
+    private final Map<String, LocalLease> heldByName = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> sessionClosed = new CompletableFuture<>();
     private final LongAdder granted = new LongAdder();
     private final LongAdder expired = new LongAdder();
     private final LongAdder takenOver = new LongAdder();
     private long lastNumber; // guarded by this
     private @Nullable ClusterException stopped; // guarded by this
+    private long stoppedNanos; // guarded by this
+    private boolean isClosed; // guarded by this
 
     LocalLeases(NodeId self, StoreService store, LeaseSettings settings, Workers workers, Queries queries) {
         this.driver = store.leases();
@@ -85,6 +91,12 @@ final class LocalLeases implements LocalLease.Owner {
                 new LeaseInput.Release(number, failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARS)))));
         if (isTry) failIfLate(lease.granted, "it is not known whether \"" + name + "\" is free");
         return lease;
+    }
+
+    /** Returns this node's lease of a lock; null if it has none. */
+    @Nullable
+    LocalLease held(String name) {
+        return heldByName.get(name);
     }
 
     /** The service of this lease has started. */
@@ -143,7 +155,7 @@ final class LocalLeases implements LocalLease.Owner {
         } else if (effect instanceof LeaseEffect.Granted grant) {
             grant(lease(grant.number()), grant);
         } else if (effect instanceof LeaseEffect.Queued queued) {
-            lease(queued.number()).queued.complete(null);
+            lease(queued.number()).queued.complete(queued.wasFree());
         } else if (effect instanceof LeaseEffect.Gone gone) {
             requireNonNull(requests.remove(gone.number())).gone.complete(null);
         } else if (effect instanceof LeaseEffect.Refused why) {
@@ -167,6 +179,7 @@ final class LocalLeases implements LocalLease.Owner {
 
     private void grant(LocalLease lease, LeaseEffect.Granted grant) {
         lease.hold(grant.token(), grant.times().stopNanos(lease.asked.options()));
+        heldByName.put(lease.name(), lease);
         granted.increment();
         flight.leaseChanged(lease.name(), grant.token(), "GRANTED");
         lease.ended.thenAccept(why -> ended(lease, why));
@@ -193,6 +206,7 @@ final class LocalLeases implements LocalLease.Owner {
     }
 
     private void ended(LocalLease lease, LeaseEnd why) {
+        heldByName.remove(lease.name(), lease);
         flight.leaseChanged(lease.name(), lease.fencingToken(), why.name());
         if (why == LeaseEnd.TAKEN_OVER) takenOver.increment();
         if (why != LeaseEnd.EXPIRED) return;
@@ -215,18 +229,65 @@ final class LocalLeases implements LocalLease.Owner {
         fence.count(counters);
     }
 
+    private synchronized boolean wasUsed() {
+        return lastNumber > 0;
+    }
+
+    boolean hasDeclaredStopTime() {
+        return requests.values().stream().anyMatch(each -> declaredStopNanos(each) > 0);
+    }
+
+    /** Returns 0 if the holder has declared no stop time, or has stopped. */
+    private static long declaredStopNanos(LocalLease lease) {
+        if (lease.fencingToken() == 0 || lease.closed.isDone()) return 0;
+        return lease.asked.options().stopTime().map(Duration::toNanos).orElse(0L);
+    }
+
+    /** Rejects the requests that wait and all later ones. Returns the {@link System#nanoTime} of the first call. */
+    private long reject(ClusterException why) {
+        long since;
+        synchronized (this) {
+            if (stopped == null) stoppedNanos = System.nanoTime();
+            stopped = why;
+            since = stoppedNanos;
+        }
+        for (LocalLease each : requests.values()) if (each.granted.completeExceptionally(why)) each.close();
+        return since;
+    }
+
+    /** See {@link org.quorate.core.runtime.NodeLeases#stopHolders}. The leases are renewed meanwhile. */
+    void stopHolders(ClusterException why) {
+        long since = reject(why);
+        List<LocalLease> all = List.copyOf(requests.values());
+        for (LocalLease each : all) {
+            long declared = declaredStopNanos(each);
+            if (each.needsTimeToStop())
+                each.askToStop(since + Math.max(declared, TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)));
+            else if (declared > 0) each.ended.complete(LeaseEnd.NODE_CLOSED); // only isValid() tells this holder
+        }
+        for (LocalLease each : all) {
+            long declared = declaredStopNanos(each);
+            if (declared == 0 || each.isUsedBy(Thread.currentThread())) continue; // it cannot stop while it waits here
+            if (!OwnThread.await(each.closed, TimeUnit.NANOSECONDS.toMillis(since + declared - System.nanoTime())))
+                LOG.warn(
+                        "the holder of {} has not stopped within its stop time of {} ms; closing the node anyway",
+                        each,
+                        TimeUnit.NANOSECONDS.toMillis(declared));
+        }
+    }
+
     /**
      * Rejects all requests, lets the holders stop, and frees their locks if the node {@code isRunning}. The lock of a
      * holder that does not stop is left to expire.
      */
     void close(ClusterException why, boolean isRunning) {
         synchronized (this) {
-            if (stopped != null) return;
-            stopped = why;
-            if (lastNumber == 0) return;
+            if (isClosed) return;
+            isClosed = true;
         }
+        reject(why);
+        if (!wasUsed()) return;
         List<LocalLease> all = List.copyOf(requests.values());
-        for (LocalLease each : all) if (each.granted.completeExceptionally(why)) each.close();
         List<LocalLease> stopping =
                 all.stream().filter(LocalLease::needsTimeToStop).toList();
         if (isRunning) {

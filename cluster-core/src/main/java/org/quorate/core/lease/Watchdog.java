@@ -81,10 +81,10 @@ final class Watchdog {
     }
 
     private synchronized void arm(LocalLease lease, WatchdogDevice device) throws IOException, InterruptedException {
-        while (lease.remaining().compareTo(device.timeout()) < 0
+        while (lease.remainingNanos() < device.timeout().toNanos()
                 || reserve.compareTo(device.extraDelay()) < 0
                 || (armed == null && isQuietTime(device))) {
-            if (!lease.isValid())
+            if (lease.remainingNanos() == 0)
                 throw new ClusterException(Code.LEASE_LOST, lease + " has ended before the watchdog was armed");
             wait(PERIOD_MILLIS);
         }
@@ -122,7 +122,10 @@ final class Watchdog {
             while (own == armed) {
                 long slot = Math.floorDiv(System.nanoTime(), slotNanos);
                 boolean isDue = !own.device.isMultiplexer() || slot != fedSlot;
-                if (isDue && guarded.stream().allMatch(each -> each.remaining().compareTo(own.device.timeout()) >= 0)) {
+                if (isDue
+                        && guarded.stream()
+                                .allMatch(each -> each.remainingNanos()
+                                        >= own.device.timeout().toNanos())) {
                     fedSlot = slot;
                     own.stream.write(guarded.isEmpty() ? MAGIC : 0);
                     fed.increment();

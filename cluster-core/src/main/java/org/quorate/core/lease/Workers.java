@@ -58,15 +58,20 @@ final class Workers implements Executor {
     /** Returns a future for the application that completes like {@code source}, but in a callback. */
     <T> CompletableFuture<T> publish(CompletableFuture<T> source) {
         CompletableFuture<T> reply = new CompletableFuture<>();
-        source.whenComplete((value, failure) -> {
-            answered.incrementAndGet();
-            callback(() -> {
-                answered.decrementAndGet();
-                if (failure == null) reply.complete(value);
-                else reply.completeExceptionally(cause(failure));
-            });
-        });
+        source.whenComplete((value, failure) -> answer(() -> {
+            if (failure == null) reply.complete(value);
+            else reply.completeExceptionally(cause(failure));
+        }));
         return callbacks.future(reply);
+    }
+
+    /** Completes a future of the application in a callback. */
+    void answer(Runnable completion) {
+        answered.incrementAndGet();
+        callback(() -> {
+            answered.decrementAndGet();
+            completion.run();
+        });
     }
 
     /** Starts a request and publishes its result, unless too many results wait for their callback. */

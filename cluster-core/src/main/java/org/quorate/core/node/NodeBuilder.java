@@ -210,17 +210,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public CompletableFuture<ClusterManager> startAsync() {
-        CompletableFuture<ClusterManager> result = new CompletableFuture<>();
-        OwnThread.newThread("cluster-start", () -> {
-                    try {
-                        ClusterManager node = startHere();
-                        if (!result.complete(node)) node.close(); // the caller no longer wants it
-                    } catch (Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-                })
-                .start();
-        return result;
+        return AsyncStart.of(this::startHere, !listeners.isEmpty());
     }
 
     private ClusterManager startHere() {

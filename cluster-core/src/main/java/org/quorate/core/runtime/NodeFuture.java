@@ -1,11 +1,13 @@
 package org.quorate.core.runtime;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.quorate.core.system.OwnThread;
 
 /**
@@ -16,30 +18,30 @@ import org.quorate.core.system.OwnThread;
  *
  * @param <T> the result
  */
-public final class NodeFuture<T> extends CompletableFuture<T> {
+public class NodeFuture<T> extends CompletableFuture<T> {
     /** How long a callback may wait for a dependent future after the node has replied. */
     private static final long TIMEOUT_MILLIS = 5000;
 
     private final BooleanSupplier inCallback;
-    /** Done when the node has replied. */
-    private final Future<?> answer;
+    /** Done when the node has replied; null if that is this future. */
+    private final @Nullable Future<?> answer;
 
     /**
      * Creates a future that the node completes itself; {@code inCallback} returns whether the calling thread runs a callback of the node.
      */
     public NodeFuture(BooleanSupplier inCallback) {
-        this.inCallback = inCallback;
-        this.answer = this;
+        this(inCallback, Optional.empty());
     }
 
-    private NodeFuture(BooleanSupplier inCallback, Future<?> answer) {
+    /** {@code answer} is empty if this future is the node's reply. */
+    NodeFuture(BooleanSupplier inCallback, Optional<Future<?>> answer) {
         this.inCallback = inCallback;
-        this.answer = answer;
+        this.answer = answer.orElse(null);
     }
 
     /** Returns a future that completes like {@code source}. */
     public static <T> NodeFuture<T> of(CompletableFuture<T> source, BooleanSupplier inCallback) {
-        NodeFuture<T> future = new NodeFuture<>(inCallback, source);
+        NodeFuture<T> future = new NodeFuture<>(inCallback, Optional.of(source));
         source.whenComplete((value, failure) -> {
             if (failure == null) future.complete(value);
             else future.completeExceptionally(failure);
@@ -49,7 +51,11 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new NodeFuture<>(inCallback, answer);
+        return new NodeFuture<>(inCallback, Optional.of(answer()));
+    }
+
+    private Future<?> answer() {
+        return answer == null ? this : answer;
     }
 
     @Override
@@ -60,7 +66,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        if (!answer.isDone()) checkThread();
+        if (!answer().isDone()) checkThread();
         return super.get(timeout, unit);
     }
 
@@ -71,7 +77,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
     }
 
     private void checkThread() {
-        if (isDone() || !inCallback.getAsBoolean() || (answer.isDone() && isDoneSoon())) return;
+        if (isDone() || !inCallback.getAsBoolean() || (answer().isDone() && isDoneSoon())) return;
         throw new IllegalStateException("a callback cannot wait for its own node, because a later callback completes"
                 + " this future; continue with thenAccept or thenCompose, or wait on another thread");
     }

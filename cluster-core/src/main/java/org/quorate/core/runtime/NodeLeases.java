@@ -22,6 +22,15 @@ public interface NodeLeases extends AutoCloseable {
     /** Returns the counters. On the event loop. */
     Map<String, Long> counters();
 
+    /** Whether a holder has declared how long it needs to stop. */
+    boolean hasDeclaredStopTime();
+
+    /**
+     * Rejects further requests, asks all holders to stop, and waits for those that have declared a stop time, at most that
+     * long. Several threads may call this.
+     */
+    void stopHolders();
+
     /** Stops the holders and gives their locks back, before the store is closed. Blocks up to 2 s. Idempotent. */
     @Override
     void close();

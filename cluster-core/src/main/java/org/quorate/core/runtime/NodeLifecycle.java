@@ -278,6 +278,25 @@ final class NodeLifecycle {
     }
 
     void close() {
+        NodeLeases held = leases;
+        if (held != null && state == NodeState.MEMBER && held.hasDeclaredStopTime()) {
+            // the holders may need callbacks to stop
+            if (events.callbacks().inCallback() && closeOnOwnThread()) return;
+            closeEach(held::stopHolders);
+        }
+        leaveAndRelease();
+    }
+
+    private boolean closeOnOwnThread() {
+        try {
+            OwnThread.newThread("cluster-" + self + "-close", this::close).start();
+            return true;
+        } catch (OutOfMemoryError noThread) {
+            return false;
+        }
+    }
+
+    private void leaveAndRelease() {
         long begin = System.nanoTime();
         try {
             depart();

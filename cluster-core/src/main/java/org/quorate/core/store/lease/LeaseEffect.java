@@ -18,8 +18,8 @@ public sealed interface LeaseEffect {
     /** A request has its lock, with more than the stop time left. */
     record Granted(long number, long token, LeaseTimes times) implements LeaseEffect {}
 
-    /** The table has taken a request. */
-    record Queued(long number) implements LeaseEffect {}
+    /** The table has taken a request. If the lock {@code wasFree}, a grant follows the next renewal. */
+    record Queued(long number, boolean wasFree) implements LeaseEffect {}
 
     /** A request was rejected. */
     record Refused(long number, Code code, String message) implements LeaseEffect {}

@@ -181,7 +181,7 @@ final class OwnClaims {
     private void reconcile(Request request, @Nullable Claim claim, int listedNodes, Effects<LeaseEffect> out) {
         if (claim != null && !request.wasQueued) {
             request.wasQueued = true;
-            out.add(new LeaseEffect.Queued(request.number()));
+            out.add(new LeaseEffect.Queued(request.number(), claim.isHeld()));
         }
         if (claim == null) {
             if (request.isHeld()) lose(request, LeaseEnd.TAKEN_OVER, out);

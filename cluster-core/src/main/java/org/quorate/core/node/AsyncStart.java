@@ -1,0 +1,60 @@
+package org.quorate.core.node;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.core.runtime.Handover;
+import org.quorate.core.system.OwnThread;
+
+/** Starts a node on a thread of its own, and closes it if the caller has stopped waiting for it. Thread-safe. */
+final class AsyncStart implements Handover.Giver {
+    private final boolean hasListeners;
+    private volatile @Nullable ClusterManager node;
+
+    private AsyncStart(boolean hasListeners) {
+        this.hasListeners = hasListeners;
+    }
+
+    /** A node that {@code hasListeners} is in use without being collected. */
+    static CompletableFuture<ClusterManager> of(Supplier<ClusterManager> start, boolean hasListeners) {
+        AsyncStart giver = new AsyncStart(hasListeners);
+        Handover<ClusterManager> handover = new Handover<>(giver, () -> false, AsyncStart::onThread, Handover.GRACE);
+        onThread(() -> {
+            try {
+                ClusterManager started = start.get();
+                giver.node = started;
+                handover.deliver(started);
+            } catch (Throwable failure) {
+                handover.fail(failure);
+            }
+        });
+        return handover.future();
+    }
+
+    private static void onThread(Runnable task) {
+        OwnThread.newThread("cluster-start", task).start();
+    }
+
+    @Override
+    public boolean isSettled() {
+        return hasListeners;
+    }
+
+    @Override
+    public ClusterException tooLate() {
+        return new ClusterException(
+                Code.CLOSED,
+                "closed " + node
+                        + ", because the caller of startAsync had stopped waiting and did not collect it within "
+                        + Handover.GRACE.toSeconds() + " s; wait longer, or continue with thenAccept");
+    }
+
+    @Override
+    public void takeBack() {
+        ClusterManager started = node;
+        if (started != null) started.close();
+    }
+}

@@ -1,0 +1,30 @@
+package org.quorate.core.node;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.ClusterManager;
+import org.quorate.testing.TestCluster;
+
+/** A node that starts in the background does not outlive its caller's interest. */
+@Timeout(120)
+class AsyncStartTest {
+    @Test
+    void aNodeThatNobodyCollectsIsClosed() throws Exception {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            ClusterManager node = cluster.node(1);
+            CompletableFuture<ClusterManager> start = new CompletableFuture<>();
+            CompletableFuture<ClusterManager> started = AsyncStart.of(start::join, false);
+            assertThatThrownBy(() -> started.get(1, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+
+            start.complete(node);
+
+            node.whenClosed().get();
+            assertThatThrownBy(started::get).hasMessageContaining("had stopped waiting");
+        }
+    }
+}
