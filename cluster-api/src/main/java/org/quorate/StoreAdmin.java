@@ -33,11 +33,35 @@ public interface StoreAdmin {
     CompletableFuture<StoreStatus> reset();
 
     /**
-     * Writes one version of the store to a new SQLite file, in the format of {@code config.db} of Proxmox VE. Fails
-     * with {@link ClusterException.Code#STORAGE_FAILED} if the file exists or cannot be written.
+     * Writes one version of the store to a new SQLite file, in the format of {@code config.db} of Proxmox VE. The
+     * file has a checksum, and appears only when it is complete.
+     *
+     * <p>This is the newest version that this node knows. While the store is read-only here, other nodes may have a
+     * newer one, and a warning is logged. Wait for {@link ClusterStore#latest} first to be sure.
+     *
+     * <p>Fails with {@link ClusterException.Code#REFUSED} if this node's replica has no data yet, and with
+     * {@link ClusterException.Code#STORAGE_FAILED} if the file exists or cannot be written.
      */
     CompletableFuture<StoreSnapshot> exportTo(Path file);
 
-    /** Reads a file of {@link #exportTo}, or a {@code config.db} of Proxmox VE. The store does not change. */
+    /**
+     * Reads a file of {@link #exportTo}, or a {@code config.db} of Proxmox VE. The store does not change. Fails with
+     * {@link ClusterException.Code#STORAGE_FAILED} if the file is unreadable, damaged or incomplete, or has invalid
+     * paths.
+     */
     CompletableFuture<StoreSnapshot> read(Path file);
+
+    /**
+     * Copies the entries of such a file, or the files of a directory, into the store. Everything is checked first, and
+     * then appears in one change or not at all. Each entry at the top of the source replaces the one of its name, with
+     * everything in it; other entries stay. Links are followed. {@link ClusterStore#CLUSTER} and
+     * {@link ClusterStore#EPHEMERAL} are never taken from a file.
+     *
+     * <p>Fails like {@link #read} and like a {@link ClusterStore#commit} with the default timeout. Fails with
+     * {@link ClusterException.Code#REFUSED} and a {@link ClusterException#problems problem} for each entry that cannot be
+     * read or stored, unless the options skip those.
+     */
+    default CompletableFuture<ImportReport> importFrom(Path source, ImportOptions options) {
+        throw new UnsupportedOperationException("importFrom");
+    }
 }

@@ -39,7 +39,7 @@ public final class StorePath {
     }
 
     /** Returns what is wrong with the path of an entry, or an empty text. */
-    private static String problem(String path) {
+    public static String problem(String path) {
         int pathBytes = 0;
         int names = 0;
         int nameBytes = 0;

@@ -1,8 +1,12 @@
 package org.quorate.core.store;
 
+import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -10,17 +14,24 @@ import java.util.function.LongConsumer;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
+import org.quorate.Commit;
+import org.quorate.ImportOptions;
+import org.quorate.ImportReport;
 import org.quorate.StoreAdmin;
 import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
 import org.quorate.core.runtime.Callbacks;
 import org.quorate.core.runtime.PendingRequests;
+import org.quorate.core.store.db.FileProblem;
 import org.quorate.core.store.db.TreeFile;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeCommand;
 import org.quorate.core.store.tree.TreeEdit;
 import org.quorate.core.system.OwnThread;
 import org.quorate.spi.EventLoop;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reports on the replica of this node and manages it, for the application. Thread-safe. */
 final class ReplicaAdmin implements StoreAdmin {
@@ -28,6 +39,7 @@ final class ReplicaAdmin implements StoreAdmin {
     private static final long REPORT_NANOS = 5_000_000_000L;
 
     private static final long PAUSE_NANOS = 50_000_000L;
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaAdmin.class);
 
     private final EventLoop loop;
     private final LocalReplica replica;
@@ -37,6 +49,10 @@ final class ReplicaAdmin implements StoreAdmin {
     private final Path directory;
     private final PendingRequests<StoreStatus> reports =
             new PendingRequests<>(PendingRequests.MANY, "the state of the store");
+    /** One export at a time, so that two of the same name cannot mix. */
+    private final Object exporting = new Object();
+    /** One import at a time, because each needs as much heap as a store. */
+    private final Object importing = new Object();
 
     /** {@code directory} is for the native library of SQLite. */
     ReplicaAdmin(
@@ -131,12 +147,40 @@ final class ReplicaAdmin implements StoreAdmin {
 
     @Override
     public CompletableFuture<StoreSnapshot> exportTo(Path file) {
+        CompletableFuture<Optional<String>> asked = status().handle((status, stopped) -> stopped == null
+                ? Optional.of(status).filter(each -> !each.isWritable()).map(StoreStatus::message)
+                : Optional.of("This node has stopped, or is too busy to tell."));
         return copy(() -> {
-            if (Files.exists(file)) throw new FileAlreadyExistsException(file.toString());
-            Tree newest = TreeEdit.withoutLeases(history.newest());
-            TreeFile.write(file, newest, directory);
+            Optional<String> readOnly = asked.join();
+            Tree newest = TreeEdit.forBackup(history.newest());
+            if (newest.version() == 0 && readOnly.isPresent())
+                throw new ClusterException(
+                        Code.REFUSED,
+                        "this node's replica has no data yet, so no backup was written; export on another node, or"
+                                + " later. " + readOnly.get());
+            write(file, newest);
+            if (readOnly.isPresent())
+                LOG.warn(
+                        "{} has version {}, but other nodes may have a newer one. {}",
+                        file,
+                        newest.version(),
+                        readOnly.get());
             return newest;
         });
+    }
+
+    private void write(Path file, Tree tree) throws IOException {
+        synchronized (exporting) {
+            try {
+                if (Files.exists(file, LinkOption.NOFOLLOW_LINKS))
+                    throw new FileAlreadyExistsException(file.toString());
+                TreeFile.write(file, tree, directory);
+            } catch (IOException failed) {
+                String why =
+                        failed instanceof NoSuchFileException ? "its directory does not exist" : FileProblem.of(failed);
+                throw new IOException("cannot write " + file + ": " + why, failed);
+            }
+        }
     }
 
     @Override
@@ -144,21 +188,63 @@ final class ReplicaAdmin implements StoreAdmin {
         return copy(() -> TreeFile.read(file, directory));
     }
 
+    @Override
+    public CompletableFuture<ImportReport> importFrom(Path source, ImportOptions options) {
+        return copy(() -> {
+            synchronized (importing) {
+                return new StoreImport(new ImportedStore(), options).run(source, directory);
+            }
+        });
+    }
+
     /** Reads or writes another file on a thread of its own. */
-    private CompletableFuture<StoreSnapshot> copy(Callable<StoreSnapshot> task) {
-        CompletableFuture<StoreSnapshot> copied = new CompletableFuture<>();
+    private <T> CompletableFuture<T> copy(Callable<T> task) {
+        CompletableFuture<T> copied = new CompletableFuture<>();
         OwnThread.newThread("cluster-store-copy", () -> {
                     try {
-                        StoreSnapshot snapshot = task.call();
-                        callbacks.postAlways(() -> copied.complete(snapshot));
-                    } catch (Throwable failed) { // also a lack of memory, or of the module java.sql
-                        ClusterException why =
-                                new ClusterException(Code.STORAGE_FAILED, "cannot copy the store: " + failed, failed);
+                        T result = task.call();
+                        callbacks.postAlways(() -> copied.complete(result));
+                    } catch (Throwable failed) {
+                        ClusterException why = explain(failed);
                         callbacks.postAlways(() -> copied.completeExceptionally(why));
                     }
                 })
                 .start();
         return callbacks.future(copied);
+    }
+
+    private static ClusterException explain(Throwable failure) {
+        if (failure instanceof ClusterException known) return known;
+        String why;
+        if (failure instanceof IOException) why = String.valueOf(failure.getMessage());
+        else if (failure instanceof OutOfMemoryError)
+            why = "the node's heap is too small for the copy; raise it with -Xmx";
+        else if (failure instanceof NoClassDefFoundError)
+            why = "this Java runtime lacks SQL; add the module java.sql to it";
+        else why = "cannot copy the store because of an internal error: " + failure;
+        return new ClusterException(Code.STORAGE_FAILED, why, failure);
+    }
+
+    private final class ImportedStore implements StoreImport.Store {
+        @Override
+        public Tree newest() {
+            return history.newest();
+        }
+
+        @Override
+        public int rules() {
+            return requests.rules();
+        }
+
+        @Override
+        public CompletableFuture<Commit> commit(TreeCommand command) {
+            return requests.commit(command, ClusterStore.DEFAULT_TIMEOUT);
+        }
+
+        @Override
+        public void later(Runnable task) {
+            loop.execute(() -> loop.newAlarm(task).setAt(loop.nowNanos() + PAUSE_NANOS));
+        }
     }
 
     /** Fails all pending reports, and later ones at once. */

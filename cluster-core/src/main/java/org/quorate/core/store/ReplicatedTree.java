@@ -92,6 +92,7 @@ final class ReplicatedTree implements StateMachine {
     @Override
     public void useRules(int newRules) {
         rules = newRules;
+        requests.useRules(newRules);
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.quorate.core.runtime.Callbacks;
 import org.quorate.core.runtime.PendingRequests;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
 import org.quorate.core.store.replica.ReplicaInput;
+import org.quorate.core.store.replica.Rules;
 import org.quorate.core.store.replica.StateMachine;
 import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.store.tree.Tree;
@@ -44,6 +45,8 @@ final class StoreRequests {
     private final LongAdder timedOut = new LongAdder();
     /** The result of all reads whose callbacks run now. Changed on the event loop. */
     private volatile Tree newest = Tree.EMPTY;
+
+    private volatile int rules = Rules.FIRST;
 
     /**
      * @param engine accepts inputs on any thread
@@ -107,7 +110,16 @@ final class StoreRequests {
         return callbacks.future(future);
     }
 
+    /** Returns the {@link Rules} by which this replica applies the log now. */
+    int rules() {
+        return rules;
+    }
+
     // results, on the event loop
+
+    void useRules(int newRules) {
+        rules = newRules;
+    }
 
     /** Readers see this tree from now on. */
     void changed(Tree tree) {

@@ -25,6 +25,7 @@ import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.replica.Rules;
 import org.quorate.core.store.replica.StateMachine;
 import org.quorate.core.store.replica.ViewId;
+import org.quorate.core.store.tree.Draft;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeCommand;
 import org.quorate.core.store.tree.TreeCommandCodec;
@@ -132,8 +133,16 @@ class ReplicatedTreeTest {
                         Tree.heldPath(1));
         String path = paths.get(random.nextInt(paths.size()));
         String other = paths.get(random.nextInt(paths.size()));
+        String draft = Draft.ALL + "/1";
+        byte[] piece = {0, 1, -1, -1, -1, -1, 'a', 1, 1, 1, 0, 0, 0, 'b', '1'}; // a/b
         return TreeCommandCodec.encode(
-                switch (random.nextInt(4)) {
+                switch (random.nextInt(5)) {
+                    case 3 ->
+                        new TreeCommand(
+                                List.of(),
+                                List.of(
+                                        new TreeCommand.Put(draft + "/0", piece),
+                                        new TreeCommand.Unpack(draft, 2, path)));
                     case 0 -> new TreeCommand(List.of(), List.of(new TreeCommand.Move(path, other)));
                     case 1 -> TreeCommand.of(Transaction.begin().delete(path));
                     case 2 -> TreeCommand.of(Transaction.begin().ifAbsent(other).createDirectory(path));

@@ -111,7 +111,9 @@ final class RequestShapes {
         all.put("store watch", path.optional(NUMBER, "after"));
         all.put("store commit", PLAIN.expected(listOf(RequestShapes::step), "steps"));
         all.put("store export", PLAIN.required(TEXT, "file"));
-        all.put("store import", PLAIN.required(TEXT, "file").expected(TEXT, "to"));
+        all.put(
+                "store import",
+                PLAIN.required(TEXT, "file").expected(TEXT, "to").optional(FLAG, "skipInvalid"));
     }
 
     private static JsonShape step(JsonObject step) {

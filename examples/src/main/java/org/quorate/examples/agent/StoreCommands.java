@@ -2,6 +2,7 @@ package org.quorate.examples.agent;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,6 +15,8 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.Commit;
+import org.quorate.ImportOptions;
+import org.quorate.ImportReport;
 import org.quorate.Registration;
 import org.quorate.StoreAdmin;
 import org.quorate.StoreChange;
@@ -29,6 +32,8 @@ import org.quorate.examples.status.StoreText;
 final class StoreCommands {
     /** Timeout of the store: less than the client timeout of the socket. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    /** How long an export waits for the changes that this node does not have yet. */
+    private static final Duration EXPORT_WAIT = Duration.ofSeconds(5);
 
     static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = all();
 
@@ -154,18 +159,49 @@ final class StoreCommands {
         Path file = Path.of(request.text("file"));
         request.progress("writing " + file);
         request.answer(
-                store(node).admin().exportTo(file),
-                snapshot -> new JsonObject()
-                        .put("version", snapshot.version())
-                        .put("text", "Wrote version " + snapshot.version() + " to " + file + ".\n"));
+                node.store()
+                        .withTimeout(EXPORT_WAIT)
+                        .latest()
+                        .handle((latest, failure) -> failure == null)
+                        .thenCompose(isCurrent -> store(node)
+                                .admin()
+                                .exportTo(file)
+                                .thenApply(snapshot -> exported(request, file, snapshot.version(), isCurrent))),
+                answer -> answer);
+    }
+
+    private static JsonObject exported(AdminRequest request, Path file, long version, boolean isCurrent) {
+        List<String> warnings = isCurrent
+                ? List.of()
+                : List.of("this backup may not be current: the store is read-only on this node, so other nodes may"
+                        + " have a newer version; see 'quorate store status'");
+        warnings.forEach(each -> request.progress("warning: " + each));
+        return new JsonObject()
+                .put("version", version)
+                .put("current", isCurrent)
+                .put("warnings", warnings)
+                .put("text", "Wrote version " + version + " to " + file + ".\n");
     }
 
     private static void importFrom(ClusterManager node, AdminRequest request) {
         Path file = Path.of(request.text("file"));
-        String target = request.body().text("to").orElse("");
+        ImportOptions into =
+                ImportOptions.defaults().into(request.body().text("to").orElse(""));
+        ImportOptions options = request.body().isTrue("skipInvalid") ? into.skipInvalid() : into;
         request.progress("copying " + file);
-        request.answer(
-                CompletableFuture.supplyAsync(() -> StoreImport.run(store(node), file, target)), StoreCommands::json);
+        request.answer(store(node).admin().importFrom(file, options), report -> imported(request, report));
+    }
+
+    private static JsonObject imported(AdminRequest request, ImportReport report) {
+        report.warnings().forEach(each -> request.progress("warning: " + each));
+        StringBuilder text =
+                new StringBuilder("Done: version " + report.commit().version() + ".\n");
+        report.skipped().forEach(each -> text.append("Skipped: ").append(each).append('\n'));
+        return json(report.commit())
+                .put("entries", report.entries())
+                .put("skipped", report.skipped())
+                .put("warnings", report.warnings())
+                .put("text", text.toString());
     }
 
     private static JsonObject withValue(StoreEntry entry) {

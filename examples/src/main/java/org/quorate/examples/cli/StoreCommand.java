@@ -217,7 +217,7 @@ final class StoreCommand extends CommandGroup {
             name = "import",
             description = {
                 "Reads the values from a file of 'export', a config.db of Proxmox VE, or a directory.",
-                "Replaces entries of the same name at once, or none of them."
+                "Checks everything first, and then replaces entries of the same name at once, or none of them."
             })
     int importFrom(
             @Parameters(paramLabel = "FILE", description = "the file or directory") Path file,
@@ -227,8 +227,12 @@ final class StoreCommand extends CommandGroup {
                             defaultValue = "",
                             description = "put them into this directory (default: the root)")
                     String to,
+            @Option(
+                            names = "--skip-invalid",
+                            description = "leave out what cannot be read or what the store cannot hold, and list it")
+                    boolean skipsInvalid,
             @Option(names = "--json", description = JSON) boolean json) {
-        return ask(file("import", file).put("to", to), LONG_TIMEOUT, json);
+        return ask(file("import", file).put("to", to).put("skipInvalid", skipsInvalid), LONG_TIMEOUT, json);
     }
 
     private static JsonObject file(String command, Path file) {

@@ -148,6 +148,62 @@ class StoreCommandTest {
     }
 
     @Test
+    void importsItsOwnBackupOfManyEntries() throws IOException, JsonFormatException {
+        Path source = Files.createDirectory(temp.resolve("customers"));
+        for (int i = 0; i < 4200; i++) Files.createFile(source.resolve("customer-" + i));
+        assertThat(run("import", source.toString(), "--to", "many", "--json"))
+                .as(err.toString())
+                .isZero();
+        assertThat(json().number("entries")).hasValue(4200);
+        String backup = temp.resolve("many.db").toString();
+        assertThat(run("export", backup, "--json")).isZero();
+        assertThat(json().isTrue("current")).isTrue();
+        assertThat(run("rm", "-r", "many")).isZero();
+        assertThat(run("import", backup)).as(err.toString()).isZero();
+        assertThat(err.toString()).doesNotContain("warning");
+        assertThat(run("get", "many/customer-4199")).isZero();
+        assertThat(run("ls", "ephemeral")).isEqualTo(4);
+        run("rm", "-r", "many");
+    }
+
+    @Test
+    void listsWhatItCannotImportAndSkipsItOnRequest() throws IOException {
+        Path source = Files.createDirectory(temp.resolve("mixed"));
+        Files.write(source.resolve("largest"), new byte[1 << 20]);
+        Files.createFile(source.resolve("tab\tname"));
+        Files.writeString(source.resolve("key.pem"), "-----BEGIN EC PRIVATE KEY-----");
+        assertThat(run("import", source.toString(), "--to", "mixed")).isEqualTo(1);
+        assertThat(err.toString()).contains("\"largest\" has 1048576 bytes", "tab\\x09name", "--skip-invalid");
+        assertThat(run("ls", "mixed")).isEqualTo(4);
+        assertThat(run("import", source.toString(), "--to", "mixed", "--skip-invalid"))
+                .isZero();
+        assertThat(out.toString()).contains("Skipped: \"largest\"", "Skipped: \"tab");
+        assertThat(err.toString()).contains("warning: private keys", "mixed/key.pem");
+        run("rm", "-r", "mixed");
+    }
+
+    @Test
+    void explainsFilesThatExistAreMissingOrAreNoBackup() throws IOException {
+        String text = Files.writeString(temp.resolve("notes.txt"), "no backup").toString();
+        String missing = temp.resolve("none/backup.db").toString();
+        assertThat(List.of(
+                        run("export", text),
+                        run("export", missing),
+                        run("import", missing),
+                        run("import", text),
+                        run("import", temp.resolve("node/store.db").toString())))
+                .containsOnly(1);
+        assertThat(err.toString())
+                .contains(
+                        text + ": it already exists",
+                        missing + ": its directory does not exist",
+                        missing + ": it does not exist",
+                        text + ": it is not a database",
+                        "store.db: this node is using it")
+                .doesNotContain("Exception");
+    }
+
+    @Test
     void aContinuedWatchStartsBeforeTheNextChange() throws JsonFormatException {
         run("put", "quiet", "1", "--json");
         long version = json().number("version").orElseThrow();

@@ -3,6 +3,7 @@ package org.quorate.core.store.db;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -95,12 +96,27 @@ final class Sqlite {
      */
     static void create(Path file, Content content) throws IOException {
         if (Files.exists(log(file)))
-            throw new FileAlreadyExistsException(log(file) + " (" + file + " is in use, or was not closed)");
+            throw new FileAlreadyExistsException(
+                    log(file).toString(),
+                    null,
+                    "a database of this name is in use, or was not closed: there is a -wal file");
         HostDisk disk = HostDisk.of(file);
         Path parent = DurableFiles.parentOf(file);
         Path temporary = parent.resolve("." + file.getFileName() + ".new");
         disk.delete(temporary);
-        disk.write(temporary, new byte[0], BlockFile.MODE);
+        try {
+            disk.write(temporary, new byte[0], BlockFile.MODE);
+            fill(temporary, content);
+            disk.rename(temporary, file);
+        } catch (SQLException failed) {
+            throw new FileSystemException(file.toString(), null, reason(failed));
+        } finally {
+            if (Files.exists(temporary)) disk.delete(temporary);
+        }
+        disk.force(parent);
+    }
+
+    private static void fill(Path temporary, Content content) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.OFF); // the file is deleted if this fails
         try (Connection connection = open(temporary, config);
@@ -108,12 +124,14 @@ final class Sqlite {
             statement.execute("BEGIN");
             content.write(connection);
             statement.execute("COMMIT");
-        } catch (SQLException failed) {
-            disk.delete(temporary);
-            throw new IOException("cannot write " + file + ": " + failed.getMessage(), failed);
         }
-        disk.rename(temporary, file);
-        disk.force(parent);
+    }
+
+    /** Returns SQLite's own message, which the driver puts in parentheses after its name for the code. */
+    static String reason(SQLException failure) {
+        return String.valueOf(failure.getMessage())
+                .replaceFirst("(?s)^\\[\\w+] .*? \\((.*)\\)$", "$1")
+                .replaceAll("\\p{Cntrl}+", " ");
     }
 
     /**
@@ -121,8 +139,18 @@ final class Sqlite {
      * the class loader of an application that is no longer deployed.
      */
     static Connection open(Path file, SQLiteConfig config) throws SQLException {
+        return open(file.toUri().toString(), config); // options would follow a '?' in a plain path
+    }
+
+    /** Opens a file that has no log and that nobody changes, for reading. Creates no files beside it. */
+    static Connection openImmutable(Path file) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(true);
+        return open(file.toUri() + "?immutable=1", config);
+    }
+
+    private static Connection open(String uri, SQLiteConfig config) throws SQLException {
         config.resetOpenMode(SQLiteOpenMode.CREATE);
-        String uri = file.toUri().toString(); // options would follow a '?' in a plain path
         return new JDBC4Connection("jdbc:sqlite:" + uri, uri, config.toProperties());
     }
 

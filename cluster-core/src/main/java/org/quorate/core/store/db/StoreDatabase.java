@@ -134,6 +134,17 @@ public final class StoreDatabase implements AutoCloseable {
         return OpenFiles.open(file, DurableState::doubt);
     }
 
+    /**
+     * Whether {@code file}, a real path, is one that the node of {@code directory} keeps locked. To open and close it
+     * would end the locks of the whole process.
+     */
+    public static boolean isOwnFile(Path file, Path directory) throws IOException {
+        Path name = file.getFileName();
+        return name != null
+                && List.of(NAME, "node.lock").contains(name.toString())
+                && file.equals(directory.toRealPath().resolve(name));
+    }
+
     private static List<Path> logs(Path file) {
         List<Path> logs = new ArrayList<>(Journal.paths(file));
         logs.add(Sqlite.log(file));

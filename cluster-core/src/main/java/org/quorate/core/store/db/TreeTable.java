@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,19 @@ final class TreeTable {
 
     /** Reads the whole table of a file that was checked. Files that {@code known} has need no further heap. */
     static Tree read(Connection connection, TreeLimits limits, Tree known) throws SQLException, DamagedFileException {
+        return read(connection, limits, known, entry -> {
+            throw new DamagedFileException("an invalid path: " + entry);
+        });
+    }
+
+    /** Receives the entries whose paths the store does not allow. */
+    interface Invalid {
+        void add(InvalidEntry entry) throws DamagedFileException;
+    }
+
+    /** Same, but without the {@code invalid} entries and what is in them. */
+    static Tree read(Connection connection, TreeLimits limits, Tree known, Invalid invalid)
+            throws SQLException, DamagedFileException {
         Map<Long, byte[]> values = new HashMap<>();
         Tree.compare(Tree.EMPTY, known, "", (none, entry) -> {
             if (entry != null && entry.size() > 0) values.put(entry.id(), entry.sharedValue());
@@ -108,23 +122,46 @@ final class TreeTable {
             }
         }
         List<Row> root = rows.remove(ROOT);
-        if (root == null || !root.get(0).name.equals(ROOT_NAME)) throw new DamagedFileException("the root is missing");
+        if (root == null || !root.get(0).text().equals(ROOT_NAME))
+            throw new DamagedFileException("the root is missing");
         TreeBuilder tree = TreeBuilder.sharingWith(known);
-        addEntries(tree, "", 0, rows);
-        if (!rows.isEmpty()) throw new DamagedFileException("entries of missing directories: " + rows.values());
+        addEntries(tree, "", 0, rows, invalid);
+        if (!rows.isEmpty())
+            throw new DamagedFileException("entries of missing directories, such as "
+                    + rows.values().iterator().next().get(0));
         return tree.build(root.get(0).version, root.get(0).writer, root.get(0).seconds, limits);
     }
 
-    private static void addEntries(TreeBuilder tree, String directory, long id, Map<Long, List<Row>> rows)
+    private static void addEntries(
+            TreeBuilder tree, String directory, long id, Map<Long, List<Row>> rows, Invalid invalid)
             throws DamagedFileException {
         List<Row> entries = rows.remove(id);
         if (entries == null) return;
         for (Row row : entries) {
-            String path = directory + row.name;
+            if (row.name.length == 0 || row.text().contains("/")) // no file system has such names
+            throw new DamagedFileException("an invalid name: " + row);
+            Optional<InvalidEntry> misnamed = InvalidEntry.check(directory, row.name);
+            if (misnamed.isPresent()) {
+                int below = row.type == DIRECTORY ? removeAll(row.id, rows) : 0;
+                String problem = misnamed.get().problem() + (below == 0 ? "" : "; entries in it: " + below);
+                invalid.add(new InvalidEntry(misnamed.get().path(), problem));
+                continue;
+            }
+            String path = directory + row.text();
             if (!tree.add(path, row.id, row.version, row.writer, row.seconds, row.value()))
-                throw new DamagedFileException("an invalid or duplicate path: " + row);
-            if (row.type == DIRECTORY) addEntries(tree, path + "/", row.id, rows);
+                throw new DamagedFileException("a duplicate path: " + row);
+            if (row.type == DIRECTORY) addEntries(tree, path + "/", row.id, rows, invalid);
         }
+    }
+
+    /** Removes the rows below a directory, however deep, and returns their number. */
+    private static int removeAll(long directory, Map<Long, List<Row>> rows) {
+        List<Long> ids = new ArrayList<>(List.of(directory));
+        for (int i = 0; i < ids.size(); i++) {
+            List<Row> entries = rows.remove(ids.get(i));
+            if (entries != null) entries.forEach(each -> ids.add(each.id));
+        }
+        return ids.size() - 1;
     }
 
     private record Row(
@@ -134,14 +171,11 @@ final class TreeTable {
             int writer,
             int seconds,
             int type,
-            String name,
+            byte[] name,
             byte @Nullable [] data) {
         /** Takes the row's value out of {@code known}, and uses it if it is the same. */
-        static Row of(ResultSet row, Map<Long, byte[]> known) throws SQLException, DamagedFileException {
-            byte[] nameBytes = row.getBytes(7);
-            String name = new String(nameBytes, StandardCharsets.UTF_8);
-            if (!Arrays.equals(name.getBytes(StandardCharsets.UTF_8), nameBytes))
-                throw new DamagedFileException("a name is not UTF-8: " + name);
+        static Row of(ResultSet row, Map<Long, byte[]> known) throws SQLException {
+            byte[] name = row.getBytes(7);
             byte[] data = row.getBytes(8);
             byte[] same = known.remove(row.getLong(1));
             return new Row(
@@ -155,6 +189,10 @@ final class TreeTable {
                     Arrays.equals(data, same) ? same : data);
         }
 
+        String text() {
+            return new String(name, StandardCharsets.UTF_8);
+        }
+
         /** Returns null for a directory. */
         byte @Nullable [] value() throws DamagedFileException {
             if (type == FILE) return data == null ? new byte[0] : data;
@@ -164,7 +202,7 @@ final class TreeTable {
 
         @Override
         public String toString() {
-            return "inode " + id + " \"" + name + '"';
+            return "inode " + id + " \"" + text() + '"';
         }
     }
 }

@@ -47,6 +47,12 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
         return operations.stream().anyMatch(TreeCommand::concernsCluster);
     }
 
+    /** Whether the command needs the second rules of the log. */
+    boolean unpacks() {
+        for (Operation each : operations) if (each instanceof Unpack) return true;
+        return false;
+    }
+
     /** Whether the command changes nothing outside {@link ClusterStore#CLUSTER}. */
     boolean concernsOnlyCluster() {
         return operations.stream()
@@ -77,7 +83,8 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
         return operation instanceof Move move && (isOfCluster(move.from()) || isOfCluster(move.to()));
     }
 
-    private static boolean isOfCluster(String path) {
+    /** Whether only the cluster itself may change this entry. */
+    public static boolean isOfCluster(String path) {
         return path.equals(ClusterStore.CLUSTER)
                 || path.startsWith(ClusterStore.CLUSTER + "/")
                 || path.startsWith(BELOW_TEMPORARY);
@@ -138,6 +145,21 @@ public record TreeCommand(List<Condition> conditions, List<Operation> operations
         public Move {
             StorePath.entry(from);
             StorePath.entry(to);
+        }
+    }
+
+    /**
+     * Creates the entries of a {@link Draft}, and deletes it. Those at its top replace what has their names.
+     *
+     * @param entries how many the draft has
+     * @param directory where they go; empty for the root
+     */
+    public record Unpack(String draft, int entries, String directory) implements Operation {
+        /** Checks the paths and the number. */
+        public Unpack {
+            if (!StorePath.entry(draft).startsWith(Draft.ALL + "/") || entries < 0 || entries > TreeLimits.MAX_ENTRIES)
+                throw new IllegalArgumentException(draft + " is no draft of " + entries + " entries");
+            StorePath.any(directory);
         }
     }
 

@@ -12,6 +12,7 @@ import org.quorate.core.store.tree.TreeCommand.Move;
 import org.quorate.core.store.tree.TreeCommand.Operation;
 import org.quorate.core.store.tree.TreeCommand.Put;
 import org.quorate.core.store.tree.TreeCommand.SetLimits;
+import org.quorate.core.store.tree.TreeCommand.Unpack;
 
 /**
  * The binary form of a {@link TreeCommand}. Little-endian.
@@ -19,23 +20,25 @@ import org.quorate.core.store.tree.TreeCommand.SetLimits;
  * <table>
  * <caption>Layout</caption>
  * <tr><th>size</th><th>field</th></tr>
- * <tr><td>1</td><td>format: 1</td></tr>
+ * <tr><td>1</td><td>format: 1, or 2 if the command unpacks</td></tr>
  * <tr><td>2</td><td>number of conditions</td></tr>
  * <tr><td></td><td>each: path, version 8</td></tr>
  * <tr><td></td><td>the operations, up to the end. Each begins with its kind, 1 byte:
  *     1 put: path, length 4, value; 2 create directory: path; 3 delete: path; 4 move: path, new path;
- *     5 set limits: bytes 8, entries 4</td></tr>
+ *     5 set limits: bytes 8, entries 4; 6 unpack: draft, entries 4, directory</td></tr>
  * </table>
  *
  * <p>A path is its length in 2 bytes and UTF-8.
  */
 public final class TreeCommandCodec {
     private static final byte FORMAT = 1;
+    private static final byte FORMAT_WITH_UNPACK = 2;
     private static final byte PUT = 1;
     private static final byte CREATE_DIRECTORY = 2;
     private static final byte DELETE = 3;
     private static final byte MOVE = 4;
     private static final byte SET_LIMITS = 5;
+    private static final byte UNPACK = 6;
 
     private TreeCommandCodec() {}
 
@@ -44,7 +47,7 @@ public final class TreeCommandCodec {
         int maxBytes = 1 + 2;
         for (Condition condition : command.conditions()) maxBytes += Fields.maxBytes(condition.path()) + 8;
         for (Operation operation : command.operations()) maxBytes += maxBytes(operation);
-        ByteBuffer out = Fields.allocate(maxBytes).put(FORMAT).putShort((short)
+        ByteBuffer out = Fields.allocate(maxBytes).put(format(command)).putShort((short)
                 command.conditions().size());
         for (Condition condition : command.conditions()) {
             Fields.putPath(out, condition.path());
@@ -54,11 +57,17 @@ public final class TreeCommandCodec {
         return Fields.written(out);
     }
 
+    private static byte format(TreeCommand command) {
+        return command.unpacks() ? FORMAT_WITH_UNPACK : FORMAT;
+    }
+
     private static int maxBytes(Operation operation) {
         if (operation instanceof Put put) return 1 + Fields.maxBytes(put.path()) + 4 + put.value().length;
         if (operation instanceof CreateDirectory create) return 1 + Fields.maxBytes(create.path());
         if (operation instanceof Delete delete) return 1 + Fields.maxBytes(delete.path());
         if (operation instanceof Move move) return 1 + Fields.maxBytes(move.from()) + Fields.maxBytes(move.to());
+        if (operation instanceof Unpack unpack)
+            return 1 + Fields.maxBytes(unpack.draft()) + 4 + Fields.maxBytes(unpack.directory());
         return 1 + 8 + 4;
     }
 
@@ -73,6 +82,9 @@ public final class TreeCommandCodec {
         } else if (operation instanceof Move move) {
             Fields.putPath(out.put(MOVE), move.from());
             Fields.putPath(out, move.to());
+        } else if (operation instanceof Unpack unpack) {
+            Fields.putPath(out.put(UNPACK), unpack.draft());
+            Fields.putPath(out.putInt(unpack.entries()), unpack.directory());
         } else if (operation instanceof SetLimits set) {
             out.put(SET_LIMITS)
                     .putLong(set.limits().bytes())
@@ -91,12 +103,13 @@ public final class TreeCommandCodec {
 
     private static TreeCommand read(ByteBuffer in) {
         byte format = in.get();
-        if (format != FORMAT) throw new IllegalArgumentException("format " + format);
         List<Condition> conditions = new ArrayList<>();
         for (int rest = in.getShort(); rest > 0; rest--) conditions.add(new Condition(Fields.path(in), in.getLong()));
         List<Operation> operations = new ArrayList<>();
         while (in.hasRemaining()) operations.add(operation(in));
-        return new TreeCommand(conditions, operations);
+        TreeCommand command = new TreeCommand(conditions, operations);
+        if (format != format(command)) throw new IllegalArgumentException("format " + format);
+        return command;
     }
 
     private static Operation operation(ByteBuffer in) {
@@ -107,6 +120,7 @@ public final class TreeCommandCodec {
             case DELETE -> new Delete(Fields.path(in));
             case MOVE -> new Move(Fields.path(in), Fields.path(in));
             case SET_LIMITS -> new SetLimits(new TreeLimits(in.getLong(), in.getInt()));
+            case UNPACK -> new Unpack(Fields.path(in), in.getInt(), Fields.path(in));
             default -> throw new IllegalArgumentException("operation " + kind);
         };
     }

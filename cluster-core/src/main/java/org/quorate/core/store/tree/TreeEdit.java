@@ -2,6 +2,7 @@ package org.quorate.core.store.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.quorate.core.store.tree.TreeCommand.Move;
 import org.quorate.core.store.tree.TreeCommand.Operation;
 import org.quorate.core.store.tree.TreeCommand.Put;
 import org.quorate.core.store.tree.TreeCommand.SetLimits;
+import org.quorate.core.store.tree.TreeCommand.Unpack;
 import org.quorate.internal.StorePath;
 
 /**
@@ -64,7 +66,10 @@ public final class TreeEdit {
      * @param writer the id of this node
      */
     public static Outcome apply(Tree before, TreeCommand command, long timeMillis, int writer) {
-        return unmet(before, command).orElseGet(() -> edit(before, timeMillis, writer, edit -> edit.perform(command)));
+        if (command.unpacks())
+            return new Refused(Code.INCOMPATIBLE, "", "not all replicas can read the change; update all nodes");
+        return unmet(before, command)
+                .orElseGet(() -> edit(before, 1, timeMillis, writer, edit -> edit.perform(command)));
     }
 
     /**
@@ -75,7 +80,21 @@ public final class TreeEdit {
     public static Outcome applyBounded(Tree before, TreeCommand command, long timeMillis, int writer, long leaseBytes) {
         if (command.concernsLeases()) return refused(Code.REFUSED, Tree.LEASES, "is changed only by locks");
         return unmet(before, command)
-                .orElseGet(() -> edit(before, timeMillis, writer, edit -> edit.performBounded(command, leaseBytes)));
+                .orElseGet(() -> edit(
+                        before,
+                        expectedEntries(before, command),
+                        timeMillis,
+                        writer,
+                        edit -> edit.performBounded(command, leaseBytes)));
+    }
+
+    /** Guesses how many entries a command creates. A wrong guess only costs time. */
+    private static int expectedEntries(Tree before, TreeCommand command) {
+        if (command.operations().size() != 1 || !(command.operations().get(0) instanceof Unpack unpack)) return 1;
+        int entries = unpack.entries();
+        for (String path = unpack.directory(); before.entry(path) == null; entries++)
+            path = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+        return Math.max(1, entries);
     }
 
     private static Optional<Outcome> unmet(Tree before, TreeCommand command) {
@@ -91,7 +110,7 @@ public final class TreeEdit {
     /** Returns the tree with these values, and without those that are empty. The limits of the store do not apply. */
     public static Tree withLeases(
             Tree before, SortedMap<String, Optional<byte[]>> values, long timeMillis, int writer) {
-        Outcome outcome = edit(before, timeMillis, writer, edit -> {
+        Outcome outcome = edit(before, 1, timeMillis, writer, edit -> {
             values.forEach(
                     (path, value) -> value.ifPresentOrElse(bytes -> edit.put(path, bytes), () -> edit.delete(path)));
             return edit.applied();
@@ -99,22 +118,24 @@ public final class TreeEdit {
         return ((Outcome.Applied) outcome).tree();
     }
 
-    /** Returns the same version without sessions, locks and services, which mean nothing in a backup. */
-    public static Tree withoutLeases(Tree all) {
-        TreeEntry leases = all.entry(Tree.LEASES);
-        if (leases == null) return all;
+    /** Returns the same version without sessions, locks, services and drafts, which mean nothing in a backup. */
+    public static Tree forBackup(Tree all) {
         TreeBuilder tree = new TreeBuilder(all);
-        tree.remove(Tree.LEASES, leases.inode());
+        for (String path : List.of(Tree.LEASES, Draft.ALL)) {
+            Inode entry = tree.find(path);
+            if (entry != null) tree.remove(path, entry);
+        }
         return tree.build(all.version(), all.root().writerId(), all.root().seconds(), all.limits());
     }
 
-    private static Outcome edit(Tree before, long timeMillis, int writer, Function<TreeEdit, Outcome> steps) {
+    private static Outcome edit(
+            Tree before, int expected, long timeMillis, int writer, Function<TreeEdit, Outcome> steps) {
         long last = before.time().getEpochSecond();
         int seconds = (int) Math.max(last, Math.min(Math.floorDiv(timeMillis, 1000), MAX_SECONDS));
-        TreeEdit edit = new TreeEdit(before, 1, writer, seconds);
+        TreeEdit edit = new TreeEdit(before, expected, writer, seconds);
         Outcome outcome = steps.apply(edit);
-        int created = edit.created;
-        if (created <= 1 || outcome instanceof Refused) return outcome;
+        int created = Math.max(1, edit.created);
+        if (created == expected || outcome instanceof Refused) return outcome;
         return steps.apply(new TreeEdit(before, created, writer, seconds)); // now the version is known
     }
 
@@ -145,10 +166,11 @@ public final class TreeEdit {
 
     /**
      * Returns the tree with which the second rules begin. The first ones do not record that a user has asked for a
-     * directory that exists, so no directory is transient any more.
+     * directory that exists, so no directory is transient any more. They also leave the directories of drafts.
      */
     public static Tree afterFirstRules(Tree before) {
         TreeBuilder tree = new TreeBuilder(before);
+        Draft.removeAbandoned(tree);
         TransientDirectories.keepAll(before, tree, before.version() + 1);
         Tree after = tree.build(before.version() + 1, 0, before.root().seconds(), before.limits());
         return after.digest().equals(before.digest()) ? before : after;
@@ -174,7 +196,7 @@ public final class TreeEdit {
             if (refused != null) return refused;
         }
         if (command.concernsCluster()) return applied(); // a full store must not prevent the removal of a node
-        Refused full = excess();
+        Refused full = excess(Size.of(tree), Size.of(new TreeBuilder(before)));
         return full == null ? applied() : full;
     }
 
@@ -187,36 +209,48 @@ public final class TreeEdit {
                 return full("at least " + tree.entries() + " entries", limits.entries());
         }
         for (String path : vacated) TransientDirectories.prune(tree, path); // not before: later steps may name them
-        Refused full = excess();
-        if (full == null && tree.heapBytes() > Math.max(limits.heapBytes() - leaseBytes, before.heapBytes()))
-            full = full(tree.heapBytes() + leaseBytes + " bytes of memory with its locks", limits.heapBytes());
+        TreeBuilder former = new TreeBuilder(before);
+        long draftBytes = Size.of(tree.find(Draft.ALL)).heapBytes();
+        if (draftBytes
+                > Math.max(limits.heapBytes(), Size.of(former.find(Draft.ALL)).heapBytes()))
+            return full(draftBytes + " bytes of imports that run at the same time", limits.heapBytes());
+        Size size = withoutDrafts(tree);
+        Size formerSize = withoutDrafts(former);
+        // a backup of a full store must fit, although this cluster's own entries may be larger than those of that one
+        Refused full = command.unpacks()
+                ? excess(size.minus(ownSize(tree)), formerSize.minus(ownSize(former)))
+                : excess(size, formerSize);
+        if (full == null && size.heapBytes() > Math.max(limits.heapBytes() - leaseBytes, formerSize.heapBytes()))
+            full = full(size.heapBytes() + leaseBytes + " bytes of memory with its locks", limits.heapBytes());
         if (full == null) return applied();
         // a full store must not prevent the removal of a node
         boolean isExempt = command.concernsOnlyCluster()
-                && clusterBytes(tree) <= Math.max(MAX_CLUSTER_BYTES, clusterBytes(new TreeBuilder(before)));
+                && clusterBytes(tree) <= Math.max(MAX_CLUSTER_BYTES, clusterBytes(former));
         return isExempt ? applied() : full;
     }
 
-    /** Returns the limit that the tree exceeds by more than before, or null. */
-    private @Nullable Refused excess() {
-        if (tree.entries() > Math.max(limits.entries(), before.entries()))
-            return full(tree.entries() + " entries", limits.entries());
-        if (tree.bytes() > Math.max(limits.bytes(), before.bytes()))
-            return full(tree.bytes() + " bytes", limits.bytes());
+    /** Returns the limit that {@code size} exceeds by more than {@code former}, or null. */
+    private @Nullable Refused excess(Size size, Size former) {
+        if (size.entries() > Math.max(limits.entries(), former.entries()))
+            return full(size.entries() + " entries", limits.entries());
+        if (size.bytes() > Math.max(limits.bytes(), former.bytes()))
+            return full(size.bytes() + " bytes", limits.bytes());
         return null;
     }
 
-    private static long clusterBytes(TreeBuilder tree) {
-        return heapBytes(tree.find(ClusterStore.CLUSTER))
-                - heapBytes(tree.find(Tree.LEASES))
-                + heapBytes(tree.find(TreeCommand.TEMPORARY));
+    private static Size withoutDrafts(TreeBuilder tree) {
+        return Size.of(tree).minus(Size.of(tree.find(Draft.ALL)));
     }
 
-    private static long heapBytes(@Nullable Inode entry) {
-        if (entry == null) return 0;
-        long bytes = (long) Tree.ENTRY_BYTES + entry.name.length + entry.size();
-        for (Children.Named each : entry.children.sorted()) bytes += heapBytes((Inode) each);
-        return bytes;
+    /** Returns the size of the cluster's own entries, without drafts. */
+    private static Size ownSize(TreeBuilder tree) {
+        return Size.of(tree.find(ClusterStore.CLUSTER))
+                .plus(Size.of(tree.find(TreeCommand.TEMPORARY)))
+                .minus(Size.of(tree.find(Draft.ALL)));
+    }
+
+    private static long clusterBytes(TreeBuilder tree) {
+        return ownSize(tree).minus(Size.of(tree.find(Tree.LEASES))).heapBytes();
     }
 
     private Outcome applied() {
@@ -232,6 +266,7 @@ public final class TreeEdit {
         if (operation instanceof CreateDirectory create) return keepDirectory(create.path());
         if (operation instanceof Delete delete) return delete(delete.path());
         if (operation instanceof Move move) return move(move.from(), move.to());
+        if (operation instanceof Unpack unpack) return unpack(unpack);
         limits = ((SetLimits) operation).limits();
         return null;
     }
@@ -310,11 +345,35 @@ public final class TreeEdit {
         return null;
     }
 
+    private @Nullable Refused unpack(Unpack unpack) {
+        if (unpack.entries() > limits.entries()) return full(unpack.entries() + " entries", limits.entries());
+        List<byte[]> pieces = new ArrayList<>();
+        for (Inode piece; (piece = tree.find(unpack.draft() + "/" + pieces.size())) != null && piece.value != null; )
+            pieces.add(piece.value);
+        Refused refused = delete(unpack.draft());
+        Draft draft = new Draft(pieces, unpack.directory());
+        for (int i = 0; i < unpack.entries() && refused == null; i++) {
+            Optional<Draft.Entry> next = draft.next();
+            refused = next.isPresent() ? unpack(next.get()) : refused(Code.CONFLICT, unpack.draft(), "is incomplete");
+        }
+        return refused;
+    }
+
+    private @Nullable Refused unpack(Draft.Entry entry) {
+        String path = entry.path();
+        if (TreeCommand.isOfCluster(path)) return refused(Code.REFUSED, path, "belongs to the cluster");
+        Inode replaced = tree.find(path);
+        if (replaced != null) tree.remove(path, replaced);
+        Inode old = before.root().inode().find(path);
+        boolean isSame = old != null && Arrays.equals(old.value, entry.value());
+        return create(path, old != null && isSame ? old.value : entry.value(), false); // the same needs no further heap
+    }
+
     private static int bytes(String path) {
         return path.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static int names(String path) {
+    static int names(String path) {
         return 1 + (int) path.chars().filter(each -> each == '/').count();
     }
 

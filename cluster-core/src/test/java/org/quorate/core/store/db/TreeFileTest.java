@@ -12,16 +12,24 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.StoreEntry;
+import org.quorate.Transaction;
+import org.quorate.core.formats.Samples;
 import org.quorate.core.store.tree.Outcome.Applied;
 import org.quorate.core.store.tree.RandomCommands;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeCommand;
 import org.quorate.core.store.tree.TreeEdit;
+import org.quorate.core.store.tree.TreeLimits;
 
 /** Files of pmxcfs are read, and files for pmxcfs have its format. */
 class TreeFileTest {
@@ -87,6 +95,140 @@ class TreeFileTest {
         assertThatThrownBy(() -> TreeFile.read(file, directory))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(file.toString(), message);
+    }
+
+    @Test
+    void listsAllEntriesThatTheStoreCannotHold() throws Exception {
+        createFileOfPmxcfs(
+                "UPDATE tree SET name = CAST(x'6772fc6e' AS TEXT) WHERE inode = 9",
+                "INSERT INTO tree VALUES (5, 0, 5, 1, 0, 8, 'a' || char(9) || 'b', NULL)");
+        TreeFile.Content content = TreeFile.read(file, directory, TreeLimits.DEFAULT);
+        assertThat(content.tree().walk("").map(StoreEntry::path)).containsExactly("empty");
+        assertThat(content.invalid().stream().map(InvalidEntry::toString))
+                .containsExactly(
+                        "\"a\\x09b\" contains a control character",
+                        "\"gr\\xFCn\" has a name that is not UTF-8; entries in it: 1");
+    }
+
+    @Test
+    void leavesNothingBesideAFileOfPmxcfsAndWarnsOfItsMissingLog() throws Exception {
+        createFileOfPmxcfs();
+        assertThat(TreeFile.read(file, directory, TreeLimits.DEFAULT).warnings())
+                .anyMatch(each -> each.contains("-wal"));
+        assertThat(directory.toFile().list()).containsExactly("config.db");
+    }
+
+    @Test
+    void readsTheLogOfARunningPmxcfsAndOfACopy(@TempDir Path other) throws Exception {
+        createFileOfPmxcfs();
+        try (Connection running = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = running.createStatement()) {
+            statement.execute("UPDATE tree SET name = 'newest' WHERE inode = 4");
+            for (String name : List.of("config.db", "config.db-wal"))
+                Files.copy(directory.resolve(name), other.resolve(name));
+            assertThat(TreeFile.read(file, directory).get("newest")).isPresent();
+        }
+        assertThat(TreeFile.read(other.resolve("config.db"), directory).get("newest"))
+                .isPresent();
+        assertThat(other.toFile().list()).containsExactlyInAnyOrder("config.db", "config.db-wal");
+    }
+
+    private Tree export() throws IOException {
+        Transaction values = Transaction.begin().put("large", "x".repeat(9000)).createDirectory("empty");
+        for (int i = 0; i < 40; i++) values = values.put("settings/" + i, "y".repeat(150));
+        Tree tree = ((Applied) TreeEdit.apply(Tree.EMPTY, TreeCommand.of(values), 1_767_349_230_123L, 2)).tree();
+        TreeFile.write(file, tree, directory);
+        return tree;
+    }
+
+    private void execute(String... changes) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            for (String change : changes) statement.execute(change);
+        }
+    }
+
+    /** A bit that SQLite does not use changes nothing. Any other one is noticed. */
+    @Test
+    void noFlippedBitChangesWhatIsRead() throws IOException {
+        long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println("-Dseed=" + seed);
+        SplittableRandom random = new SplittableRandom(seed);
+        Tree tree = export();
+        byte[] whole = Files.readAllBytes(file);
+        int flips = Integer.getInteger("flips", 1000);
+        int refused = 0;
+        for (int i = 0; i < flips; i++) {
+            byte[] damaged = whole.clone();
+            int at = i < 100 ? i : random.nextInt(whole.length); // each byte of the header
+            damaged[at] ^= (byte) (1 << random.nextInt(8));
+            Files.write(file, damaged);
+            try {
+                TreeFile.Content read = TreeFile.read(file, directory, TreeLimits.DEFAULT);
+                assertThat(List.of(read.tree().digest(), read.tree().version(), read.warnings()))
+                        .as("byte %d", at)
+                        .isEqualTo(List.of(tree.digest(), tree.version(), List.of()));
+            } catch (IOException noticed) {
+                assertThat(noticed.getMessage()).contains(file.toString()).doesNotContain("Exception", "SQLITE_");
+                refused++;
+            }
+        }
+        assertThat(refused).isGreaterThan(flips / 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, TreeFile.FORMAT})
+    void aRecordedBackupIsReadWholeOrRefused(int format) throws IOException {
+        Path sample = Samples.DIRECTORY.resolve("backup-" + format + ".db");
+        TreeFile.Content content = TreeFile.read(sample, directory, TreeLimits.DEFAULT);
+        assertThat(content.tree().get("large").orElseThrow().text()).isEqualTo("x".repeat(9000));
+        assertThat(content.tree().list("settings")).hasSize(40);
+        assertThat(content.warnings()).hasSize(format == 1 ? 1 : 0);
+        byte[] whole = Files.readAllBytes(sample);
+        for (int length = 0; length < whole.length; length += 128)
+            for (int cut : new int[] {length, length + 127}) {
+                Files.write(file, Arrays.copyOf(whole, cut));
+                assertThatThrownBy(() -> TreeFile.read(file, directory), "%d bytes", cut)
+                        .isInstanceOf(IOException.class)
+                        .hasMessageContaining(cut == 0 ? "is empty" : "is damaged or incomplete");
+            }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DELETE FROM tree WHERE name = 'large' | do not match their checksum",
+                "UPDATE tree SET version = 99 WHERE inode = 0 | do not match their checksum",
+                "DROP TABLE quorate_backup | is damaged",
+                "UPDATE quorate_backup SET format = 3 | format 3; this release reads up to 2"
+            })
+    void refusesABackupThatWasChanged(String change, String message) throws Exception {
+        export();
+        execute(change);
+        assertThatThrownBy(() -> TreeFile.read(file, directory)).hasMessageContaining(message);
+    }
+
+    @Test
+    void readsABackupWithWhichPmxcfsHasContinued() throws Exception {
+        export();
+        execute(
+                "PRAGMA journal_mode = WAL",
+                "DELETE FROM tree WHERE name = 'large'",
+                "UPDATE tree SET version = version + 1 WHERE inode = 0");
+        assertThat(TreeFile.read(file, directory, TreeLimits.DEFAULT).warnings())
+                .anyMatch(each -> each.contains("no checksum"));
+    }
+
+    @Test
+    void aFileThatCannotBeCompletedIsRemoved() throws IOException {
+        Sqlite.load(directory);
+        assertThatThrownBy(() -> Sqlite.create(file, connection -> {
+                    TreeTable.create(connection, Tree.EMPTY);
+                    throw new OutOfMemoryError();
+                }))
+                .isInstanceOf(OutOfMemoryError.class);
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test

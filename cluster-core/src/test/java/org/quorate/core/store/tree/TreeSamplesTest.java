@@ -31,6 +31,33 @@ class TreeSamplesTest {
                         bytes -> TreeCommandCodec.decode(bytes).orElseThrow());
     }
 
+    @Test
+    void commandsThatUnpackAndTheirDrafts() {
+        Samples samples = Samples.of("tree-command", 2);
+        String draft = Draft.ALL + "/1";
+        samples.assertBothWays(
+                "unpack",
+                new TreeCommand(List.of(), List.of(new TreeCommand.Unpack(draft, 3, "old"))),
+                TreeCommandCodec::encode,
+                bytes -> TreeCommandCodec.decode(bytes).orElseThrow());
+        Draft.write(
+                apply(Tree.EMPTY, new TreeCommand(List.of(), OPERATIONS)),
+                piece -> samples.assertWritten("draft", piece));
+
+        Tree sent = apply(
+                Tree.EMPTY,
+                new TreeCommand(List.of(), List.of(new TreeCommand.Put(draft + "/0", samples.bytes("draft")))));
+        Tree unpacked =
+                apply(sent, TreeCommandCodec.decode(samples.bytes("unpack")).orElseThrow());
+        assertThat(unpacked.walk("").map(Object::toString))
+                .containsExactly("old", "old/basket", "old/basket/äpfel", "old/empty");
+        samples.assertWritten("digest", unpacked.digest().bytes());
+    }
+
+    private static Tree apply(Tree tree, TreeCommand command) {
+        return ((Outcome.Applied) TreeEdit.applyBounded(tree, command, 1_767_349_230_123L, 2, 0)).tree();
+    }
+
     /** The snapshot contains the digest, so this also fixes how the digest is computed and how commands apply. */
     @Test
     void snapshots() {

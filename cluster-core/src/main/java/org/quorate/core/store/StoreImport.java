@@ -1,0 +1,184 @@
+package org.quorate.core.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterException.Problem;
+import org.quorate.Commit;
+import org.quorate.ImportOptions;
+import org.quorate.ImportReport;
+import org.quorate.StoreEntry;
+import org.quorate.core.store.db.InvalidEntry;
+import org.quorate.core.store.db.TreeFile;
+import org.quorate.core.store.replica.Rules;
+import org.quorate.core.store.tree.Draft;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeCommand;
+import org.quorate.core.store.tree.TreeCommand.Condition;
+import org.quorate.core.store.tree.TreeCommand.Delete;
+import org.quorate.core.store.tree.TreeCommand.Operation;
+import org.quorate.core.store.tree.TreeCommand.Put;
+import org.quorate.core.store.tree.TreeCommand.Unpack;
+
+/**
+ * One import, all or nothing: checks the source, sends it as a {@link Draft}, and puts that in place with one command.
+ * The draft is ephemeral, so it goes if this node does. Waits for the store, so it needs a thread of its own.
+ */
+final class StoreImport {
+    /** The value of a draft that is written first. While it exists, this node has not left since then. */
+    private static final String BEGUN = "/begun";
+
+    private static final int MAX_LISTED = 1000;
+
+    /** What an import needs of the node. */
+    interface Store {
+        Tree newest();
+
+        /** Returns the {@link Rules} that this replica applies now. */
+        int rules();
+
+        /** Sends a command. The future fails with a {@link ClusterException} itself. */
+        CompletableFuture<Commit> commit(TreeCommand command);
+
+        /** Runs a task after a short pause, unless the node stops. */
+        void later(Runnable task);
+    }
+
+    private record Report(Commit commit, int entries, List<String> skipped, List<String> warnings)
+            implements ImportReport {}
+
+    /** A draft that is complete: what remains of the source, whose values need no heap any more. */
+    private record Sent(TreeCommand last, int entries, List<String> skipped, List<String> warnings) {}
+
+    private final Store store;
+    private final ImportOptions options;
+    private final String draft = Draft.ALL + "/" + UUID.randomUUID().toString().substring(0, 8);
+    private boolean hasBegun;
+    private List<Condition> stillThere = List.of();
+    private int pieces;
+
+    StoreImport(Store store, ImportOptions options) {
+        this.store = store;
+        this.options = options;
+    }
+
+    /** See {@link org.quorate.StoreAdmin#importFrom}. */
+    ImportReport run(Path source, Path dataDir) throws IOException {
+        boolean isSent = false;
+        try {
+            Sent sent = send(source, dataDir);
+            isSent = true;
+            return new Report(await(sent.last()), sent.entries(), sent.skipped(), sent.warnings());
+        } catch (ClusterException failed) {
+            if (hasBegun) {
+                CompletableFuture<?> discarded = discard(draft);
+                if (failed.code() != Code.READ_ONLY && failed.code() != Code.OUTCOME_UNKNOWN) discarded.join();
+            }
+            throw explain(failed, isSent);
+        } catch (RuntimeException | Error failed) { // such as a lack of memory
+            if (hasBegun) discard(draft);
+            throw failed;
+        }
+    }
+
+    private Sent send(Path source, Path dataDir) throws IOException {
+        String directory = options.directory();
+        if (TreeCommand.isOfCluster(directory))
+            throw new ClusterException(
+                    Code.REFUSED,
+                    "\"" + directory + "\" is the configuration of the cluster; choose another directory");
+        TreeFile.Content content =
+                ImportSource.read(source, dataDir, directory, store.newest().limits());
+        if (!content.invalid().isEmpty() && !options.skipsInvalid()) throw refusal(source, content.invalid());
+        begin();
+        List<Operation> last =
+                store.rules() == Rules.FIRST ? sendAsEntries(content.tree()) : sendPieces(content.tree());
+        return new Sent(
+                new TreeCommand(stillThere, last),
+                content.tree().entries(),
+                content.invalid().stream().map(InvalidEntry::toString).toList(),
+                List.copyOf(content.warnings()));
+    }
+
+    private void begin() {
+        try {
+            Commit begun = step(List.of(new Put(draft + BEGUN, new byte[] {1})));
+            hasBegun = true;
+            stillThere = List.of(new Condition(draft + BEGUN, begun.version()));
+        } catch (ClusterException failed) {
+            hasBegun = failed.code() == Code.OUTCOME_UNKNOWN;
+            throw failed;
+        }
+    }
+
+    private static ClusterException refusal(Path source, List<InvalidEntry> invalid) {
+        String message = "cannot import these entries of " + source + ", so nothing was changed:"
+                + invalid.stream().limit(MAX_LISTED).map(each -> "\n  " + each).collect(Collectors.joining())
+                + (invalid.size() > MAX_LISTED ? "\n  and " + (invalid.size() - MAX_LISTED) + " more" : "")
+                + "\nCorrect them, or import the rest with --skip-invalid.";
+        List<Problem> problems = invalid.stream()
+                .map(each -> new Problem("INVALID_ENTRY", true, false, Optional.empty(), each.toString()))
+                .toList();
+        return new ClusterException(Code.REFUSED, message, problems, false, null);
+    }
+
+    /** Returns the last step. */
+    private List<Operation> sendPieces(Tree content) {
+        Draft.write(content, piece -> step(List.of(new Put(draft + "/" + pieces++, piece))));
+        return List.of(new Unpack(draft, content.entries(), options.directory()));
+    }
+
+    /** Returns the last steps. */
+    private List<Operation> sendAsEntries(Tree content) {
+        Tree present = store.newest();
+        for (StoreEntry each : present.list(Draft.ALL))
+            if (present.get(each.path() + BEGUN).isEmpty())
+                discard(each.path()).join(); // these rules leave the directories of an importer that has failed
+        return new MovedDraft(draft, options.directory(), this::step).send(content, store.newest());
+    }
+
+    private Commit step(List<Operation> operations) {
+        return await(new TreeCommand(stillThere, operations));
+    }
+
+    private Commit await(TreeCommand command) {
+        try {
+            return store.commit(command).join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof ClusterException known ? known : failed;
+        }
+    }
+
+    /** Deletes a draft, however long the store is read-only. Completes after the first attempt. */
+    private CompletableFuture<?> discard(String path) {
+        return store.commit(new TreeCommand(List.of(), List.of(new Delete(path))))
+                .handle((deleted, failure) -> {
+                    if (failure instanceof ClusterException why
+                            && (why.isRetryable() || why.code() == Code.OUTCOME_UNKNOWN))
+                        store.later(() -> discard(path));
+                    return deleted;
+                });
+    }
+
+    private ClusterException explain(ClusterException failure, boolean isSent) {
+        boolean isInterrupted = switch (failure.code()) {
+            case OUTCOME_UNKNOWN -> !isSent;
+            case CONFLICT -> String.valueOf(failure.getMessage()).contains(draft + BEGUN);
+            case INCOMPATIBLE -> true; // a replica of an earlier release has arrived
+            default -> false;
+        };
+        if (!isInterrupted) return failure;
+        return new ClusterException(
+                Code.READ_ONLY,
+                "the import was interrupted because the store's replicas were disconnected or have changed, and nothing"
+                        + " was imported; see 'quorate store status', and try again",
+                failure);
+    }
+}

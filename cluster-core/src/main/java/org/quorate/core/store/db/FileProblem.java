@@ -1,0 +1,24 @@
+package org.quorate.core.store.db;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Objects;
+
+/** Says why a file cannot be read or written. The JDK often gives only its name. */
+public final class FileProblem {
+    private FileProblem() {}
+
+    /** Returns the reason without the name of the file. */
+    public static String of(IOException failure) {
+        if (failure instanceof FileSystemException known && known.getReason() != null) return known.getReason();
+        if (failure instanceof NoSuchFileException) return "it does not exist";
+        if (failure instanceof FileAlreadyExistsException) return "it already exists; choose another name";
+        if (failure instanceof AccessDeniedException)
+            return "the node's user (" + System.getProperty("user.name") + ") has no permission";
+        String reason = failure instanceof FileSystemException ? null : failure.getMessage();
+        return Objects.requireNonNullElse(reason, "the system gives no reason");
+    }
+}

@@ -1,0 +1,108 @@
+package org.quorate.core.store.tree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.Transaction;
+import org.quorate.internal.StorePath;
+
+/**
+ * The entries of an import on their way into the store. They are encoded and cut into pieces, which are ephemeral values
+ * named 0, 1, ... in a directory below {@link #ALL}. {@link TreeCommand.Unpack} then turns them into entries in one step.
+ *
+ * <p>Each entry is followed by those in it. It has its depth (1 byte, 0 at the top), the length of its name (1), the
+ * length of its value (4, little-endian; -1 for a directory), the name and the value. A piece can end anywhere.
+ */
+public final class Draft {
+    /** The directory of all drafts. It does not count towards the limits of the store, but has its own. */
+    public static final String ALL = TreeCommand.TEMPORARY + "/import";
+
+    private static final int PIECE_BYTES = 250_000;
+    private static final int HEADER_BYTES = 1 + 1 + 4;
+    private static final int DIRECTORY = -1;
+
+    /**
+     * An entry of a draft.
+     *
+     * @param value null for a directory
+     */
+    record Entry(String path, byte @Nullable [] value) {}
+
+    private final DataInputStream in;
+    /** The directory of the import and those below it that are open, each with a slash at its end. */
+    private final List<String> directories = new ArrayList<>();
+
+    /** Reads pieces whose entries go into {@code directory}. */
+    Draft(List<byte[]> pieces, String directory) {
+        List<InputStream> streams = new ArrayList<>();
+        for (byte[] piece : pieces) streams.add(new ByteArrayInputStream(piece));
+        in = new DataInputStream(new SequenceInputStream(Collections.enumeration(streams)));
+        directories.add(directory.isEmpty() ? "" : directory + "/");
+    }
+
+    /** Returns the next entry; empty if there is none, or if it is malformed. */
+    Optional<Entry> next() {
+        try {
+            int depth = in.readUnsignedByte();
+            byte[] name = new byte[in.readUnsignedByte()];
+            int length = Integer.reverseBytes(in.readInt());
+            if (depth >= directories.size() || length < DIRECTORY || length > Transaction.MAX_VALUE_BYTES)
+                return Optional.empty();
+            in.readFully(name);
+            byte[] value = length == DIRECTORY ? null : new byte[length];
+            if (value != null) in.readFully(value);
+            String path = directories.get(depth) + new String(name, UTF_8);
+            if (!StorePath.isValid(path)) return Optional.empty();
+            directories.subList(depth + 1, directories.size()).clear();
+            if (value == null) directories.add(path + "/");
+            return Optional.of(new Entry(path, value));
+        } catch (IOException ended) {
+            return Optional.empty();
+        }
+    }
+
+    /** Passes the pieces for all entries of {@code content} to {@code out}, in their order. */
+    public static void write(Tree content, Consumer<byte[]> out) {
+        ByteBuffer piece = Fields.allocate(PIECE_BYTES);
+        for (Iterator<TreeEntry> all = new TreeWalk(content.root()); all.hasNext(); ) {
+            TreeEntry entry = all.next();
+            byte[] name = entry.inode().name;
+            byte[] header = Fields.allocate(HEADER_BYTES)
+                    .put((byte) (TreeEdit.names(entry.path()) - 1))
+                    .put((byte) name.length)
+                    .putInt(entry.isDirectory() ? DIRECTORY : entry.size())
+                    .array();
+            for (byte[] part : List.of(header, name, entry.sharedValue())) append(piece, part, out);
+        }
+        if (piece.position() > 0) out.accept(Fields.written(piece));
+    }
+
+    private static void append(ByteBuffer piece, byte[] bytes, Consumer<byte[]> out) {
+        for (int done = 0; done < bytes.length; ) {
+            int length = Math.min(piece.remaining(), bytes.length - done);
+            piece.put(bytes, done, length);
+            done += length;
+            if (piece.hasRemaining()) continue;
+            out.accept(Fields.written(piece));
+            piece.clear();
+        }
+    }
+
+    /** Removes what interrupted imports have left under the first rules of the log: directories without values. */
+    static void removeAbandoned(TreeBuilder tree) {
+        Inode drafts = tree.find(ALL);
+        if (drafts != null && Size.of(drafts).bytes() == 0) tree.remove(ALL, drafts);
+    }
+}

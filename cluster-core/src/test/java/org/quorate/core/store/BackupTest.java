@@ -1,0 +1,85 @@
+package org.quorate.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterStore;
+import org.quorate.ImportOptions;
+import org.quorate.StoreEntry;
+import org.quorate.core.store.tree.Draft;
+import org.quorate.testing.TestCluster;
+
+/** Exports and imports on real nodes that are connected by memory. */
+@Timeout(120)
+class BackupTest {
+    @TempDir
+    Path temp;
+
+    @Test
+    void aReplicaThatHasReceivedNothingWritesNoBackup() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            cluster.node(1).store().put("limits/orders", "500").join();
+            cluster.kill(2);
+            cluster.kill(3);
+            assertThat(cluster.node(1)
+                            .store()
+                            .admin()
+                            .exportTo(temp.resolve("last.db"))
+                            .join()
+                            .get("limits/orders"))
+                    .as("a replica that has data is exported without a majority")
+                    .isPresent();
+            cluster.kill(1);
+            cluster.restart(1); // without a data directory, this is another replica
+            assertThatThrownBy(() -> cluster.node(1)
+                            .store()
+                            .admin()
+                            .exportTo(temp.resolve("empty.db"))
+                            .join())
+                    .hasMessageContaining("has no data yet");
+            assertThat(temp.toFile().list()).containsExactly("last.db");
+        }
+    }
+
+    @Test
+    void anImporterThatIsKilledLeavesNothing() throws IOException {
+        for (int i = 0; i < 3; i++) Files.write(temp.resolve("value-" + i), new byte[1_000_000]);
+        try (TestCluster cluster = TestCluster.start(3)) {
+            ClusterStore other = cluster.node(1).store().withTimeout(Duration.ofMinutes(1));
+            other.put("value-0", "old").join();
+            ClusterStore importer = cluster.node(3).store();
+            CompletableFuture<Void> begun = new CompletableFuture<>();
+            CompletableFuture<Void> killed = new CompletableFuture<>();
+            importer.watch(Draft.ALL, change -> {
+                // blocks the callbacks, and so the import, after its first piece
+                if (change.snapshot().walk(Draft.ALL).anyMatch(each -> each.size() > 1) && begun.complete(null))
+                    killed.join();
+            });
+            CompletableFuture<?> unused = importer.admin().importFrom(temp, ImportOptions.defaults());
+            try {
+                begun.join();
+                assertThat(other.latest().join().list(Draft.ALL)).hasSize(1);
+                cluster.kill(3);
+            } finally {
+                killed.complete(null);
+            }
+            other.put("after", "").join();
+            assertThat(other.snapshot().walk("").map(StoreEntry::path)).containsExactly("after", "value-0");
+            assertThat(other.get("value-0").orElseThrow().text()).isEqualTo("old");
+
+            other.admin().importFrom(temp, ImportOptions.defaults()).join();
+            assertThat(cluster.node(2).store().latest().join().list("").stream()
+                            .mapToInt(StoreEntry::size)
+                            .sum())
+                    .isEqualTo(3_000_000);
+        }
+    }
+}

@@ -1,0 +1,324 @@
+package org.quorate.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.quorate.Transaction.begin;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterException.Problem;
+import org.quorate.Commit;
+import org.quorate.ImportOptions;
+import org.quorate.ImportReport;
+import org.quorate.NodeId;
+import org.quorate.StoreEntry;
+import org.quorate.Transaction;
+import org.quorate.core.store.db.TreeFile;
+import org.quorate.core.store.replica.Rules;
+import org.quorate.core.store.tree.Outcome;
+import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeCommand;
+import org.quorate.core.store.tree.TreeCommandCodec;
+import org.quorate.core.store.tree.TreeEdit;
+import org.quorate.core.store.tree.TreeLimits;
+
+/** An import takes everything that an export writes, and is all or nothing whenever it is interrupted. */
+class StoreImportTest {
+    private static final ImportOptions PLAIN = ImportOptions.defaults();
+
+    @TempDir
+    Path temp;
+
+    /** Applies commands at once, as a replica does. */
+    private static final class Replica implements StoreImport.Store {
+        final Queue<Runnable> later = new ArrayDeque<>();
+        Tree tree = Tree.EMPTY;
+        int rules = Rules.NEWEST;
+        boolean isReadOnly;
+        int commands;
+        IntConsumer beforeCommand = number -> {};
+
+        @Override
+        public Tree newest() {
+            return tree;
+        }
+
+        @Override
+        public int rules() {
+            return rules;
+        }
+
+        @Override
+        public CompletableFuture<Commit> commit(TreeCommand sent) {
+            beforeCommand.accept(commands++);
+            if (isReadOnly) return CompletableFuture.failedFuture(new ClusterException(Code.READ_ONLY, "read-only"));
+            byte[] encoded = TreeCommandCodec.encode(sent);
+            assertThat(encoded.length).isLessThanOrEqualTo(Transaction.MAX_BYTES);
+            TreeCommand command = TreeCommandCodec.decode(encoded).orElseThrow();
+            Outcome outcome = rules == Rules.FIRST
+                    ? TreeEdit.apply(tree, command, 0, 1)
+                    : TreeEdit.applyBounded(tree, command, 0, 1, 0);
+            if (outcome instanceof Outcome.Refused refused)
+                return CompletableFuture.failedFuture(new ClusterException(refused.code(), refused.message()));
+            tree = ((Outcome.Applied) outcome).tree();
+            return CompletableFuture.completedFuture(new Commit(tree.version(), tree.time()));
+        }
+
+        @Override
+        public void later(Runnable task) {
+            later.add(task);
+        }
+
+        Replica with(Transaction change) {
+            commit(TreeCommand.of(change)).join();
+            return this;
+        }
+
+        Replica withLimits(long bytes, int entries) {
+            commit(new TreeCommand(List.of(), List.of(new TreeCommand.SetLimits(new TreeLimits(bytes, entries)))))
+                    .join();
+            return this;
+        }
+
+        void leave() {
+            Set<NodeId> self = Set.of(NodeId.of(1));
+            tree = rules == Rules.FIRST
+                    ? TreeEdit.withoutEphemeral(tree, self)
+                    : TreeEdit.withoutEphemeralAndDirectories(tree, self);
+        }
+
+        /** Returns the path of each entry, with a hash of its value. */
+        List<String> content() {
+            return tree.walk("")
+                    .map(each -> each.path() + (each.isDirectory() ? "/" : "=" + Arrays.hashCode(each.value())))
+                    .toList();
+        }
+
+        List<String> paths() {
+            return tree.walk("").map(StoreEntry::path).toList();
+        }
+    }
+
+    private Path export(Replica from) throws IOException {
+        Path file = temp.resolve("backup.db");
+        TreeFile.write(file, TreeEdit.forBackup(from.tree), temp);
+        return file;
+    }
+
+    private ImportReport run(Replica into, Path source, ImportOptions options) throws IOException {
+        into.commands = 0;
+        return new StoreImport(into, options).run(source, temp);
+    }
+
+    private ClusterException refusal(Replica into, Path source, ImportOptions options) {
+        return catchThrowableOfType(ClusterException.class, () -> run(into, source, options));
+    }
+
+    private static Replica withExtremes() {
+        Replica replica = new Replica();
+        for (int i = 0; i < 4200; i++) replica.with(begin().put("customer-" + i, "" + i));
+        return replica.with(begin().put(("ä".repeat(127) + "a/").repeat(3) + "b".repeat(255), new byte[1_000_000]))
+                .with(begin().put("d/".repeat(31) + "deepest", "").createDirectory("empty"));
+    }
+
+    @Test
+    void takesManyEntriesTheLargestValueAndTheLongestPaths() throws IOException {
+        Replica original = withExtremes();
+        Replica restored = new Replica();
+        ImportReport report = run(restored, export(original), PLAIN);
+        assertThat(restored.content()).isEqualTo(original.content());
+        assertThat(report.entries()).isEqualTo(original.tree.entries());
+        assertThat(report.warnings()).isEmpty();
+    }
+
+    @Test
+    void aFullStoreTakesItsBackupAlthoughItsOwnEntriesHaveGrown() throws IOException {
+        Replica full = new Replica().withLimits(30_000, 100);
+        for (int i = 0; i < 100; i++) full.with(begin().put("a" + i, new byte[300]));
+        Path backup = export(full);
+        full.with(begin().put("a0", new byte[299]).put("a1", new byte[1]))
+                .with(begin().put("quorate/corosync.conf", "totem"));
+        full.beforeCommand = number -> {
+            if (number == 2) full.with(begin().put("a0", new byte[300])); // the draft takes no room from others
+        };
+        run(full, backup, PLAIN);
+        assertThat(full.tree.get("a1").orElseThrow().size()).isEqualTo(300);
+        assertThat(full.tree.entries()).isEqualTo(102);
+    }
+
+    @Test
+    void replacesTheEntriesAtTheTopAndKeepsTheOthers() throws IOException {
+        Path backup = export(new Replica()
+                .with(begin().put("a/new", "1").put("b", "1").put("ephemeral/web", "1"))
+                .with(begin().put("quorate/corosync.conf", "other")));
+        Replica replica = new Replica()
+                .with(begin().put("x/a/old", "0").put("x/b/old", "0").put("x/c", "0"));
+        ImportReport report = run(replica, backup, PLAIN.into("x"));
+        assertThat(replica.paths()).containsExactly("x", "x/a", "x/a/new", "x/b", "x/c");
+        assertThat(report.warnings()).singleElement().asString().contains("\"ephemeral\"", "left out: 1");
+        assertThat(refusal(replica, backup, PLAIN.into("quorate/x")).code()).isEqualTo(Code.REFUSED);
+    }
+
+    @Test
+    void whatDoesNotFitLeavesNothing() throws IOException {
+        Path backup = export(new Replica().with(begin().put("a", new byte[600]).put("b", "")));
+        Replica replica = new Replica().withLimits(1000, 100).with(begin().put("c", new byte[600]));
+        assertThat(refusal(replica, backup, PLAIN).code()).isEqualTo(Code.STORE_FULL);
+        assertThat(refusal(replica, backup, PLAIN.into("c/d")).code()).isEqualTo(Code.CONFLICT);
+        assertThat(replica.paths()).containsExactly("c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Rules.FIRST, Rules.NEWEST})
+    void anInterruptionAtAnyStepChangesNothingAndLeavesNothing(int rules) throws IOException {
+        Replica original =
+                new Replica().with(begin().put("a", new byte[400_000]).put("b/c", new byte[400_000]));
+        Path backup = export(original);
+        Replica undisturbed = new Replica();
+        undisturbed.rules = rules;
+        run(undisturbed, backup, PLAIN);
+        assertThat(TreeEdit.afterFirstRules(undisturbed.tree).walk("").filter(each -> !each.isDirectory()))
+                .hasSize(2);
+        assertThat(undisturbed.commands).isGreaterThan(3);
+        for (int step = 1; step < undisturbed.commands; step++)
+            for (boolean leaves : new boolean[] {true, false}) {
+                Replica replica = new Replica().with(begin().put("a", "old"));
+                List<String> before = replica.content();
+                replica.rules = rules;
+                int interrupted = step;
+                replica.beforeCommand = number -> {
+                    if (number == interrupted && leaves) replica.leave();
+                    replica.isReadOnly = !leaves && number >= interrupted && number < interrupted + 3;
+                };
+                assertThat(refusal(replica, backup, PLAIN).code()).isEqualTo(Code.READ_ONLY);
+                while (!replica.later.isEmpty()) replica.later.remove().run();
+                // the first rules keep the directory of all drafts
+                assertThat(replica.content())
+                        .filteredOn(each -> rules != Rules.FIRST || !"ephemeral/quorate/import/".startsWith(each))
+                        .isEqualTo(before);
+            }
+    }
+
+    @Test
+    void aFallOfTheRulesInterruptsAnImport() throws IOException {
+        Path backup = export(new Replica().with(begin().put("a", "1")));
+        Replica replica = new Replica();
+        replica.beforeCommand = number -> replica.rules = number < 2 ? Rules.NEWEST : Rules.FIRST;
+        assertThat(refusal(replica, backup, PLAIN)).hasMessageContaining("nothing was imported");
+        assertThat(replica.tree.bytes()).isZero();
+    }
+
+    @Test
+    void underTheFirstRulesTheNextImportOrTheUpgradeRemovesWhatAKilledOneHasLeft() throws IOException {
+        Replica replica = new Replica();
+        replica.rules = Rules.FIRST;
+        replica.with(begin().put("ephemeral/quorate/import/1/e/a/b", "1")).leave();
+        assertThat(TreeEdit.afterFirstRules(replica.tree).list("ephemeral/quorate"))
+                .isEmpty();
+        run(replica, export(new Replica().with(begin().put("a", "1"))), PLAIN);
+        assertThat(replica.tree.list("ephemeral/quorate/import")).isEmpty();
+    }
+
+    @Test
+    void underTheFirstRulesWhatCannotBeMovedInOneStepIsRefused() throws IOException {
+        Replica replica = new Replica();
+        replica.rules = Rules.FIRST;
+        assertThat(refusal(replica, export(withExtremes()), PLAIN)).hasMessageContaining("earlier release");
+        assertThat(replica.tree.bytes()).isZero();
+    }
+
+    @Test
+    void followsLinks() throws IOException {
+        Files.writeString(Files.createDirectory(temp.resolve("release-7")).resolve("orders"), "500");
+        Path settings = Files.createDirectory(temp.resolve("settings"));
+        Files.createSymbolicLink(settings.resolve("limits"), Path.of("../release-7"));
+        Files.createSymbolicLink(settings.resolve("again"), Path.of("../release-7"));
+        Replica replica = new Replica();
+        run(replica, Files.createSymbolicLink(temp.resolve("current"), settings), PLAIN);
+        assertThat(replica.paths()).containsExactly("again", "again/orders", "limits", "limits/orders");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void listsEverythingInADirectoryThatItCannotTake() throws IOException {
+        Path source = Files.createDirectory(temp.resolve("s"));
+        for (String name : List.of("gr%C3%BCn", "gr%FCn", "a%5Cb+%25", "line%0A", "quorate"))
+            Files.createFile(Path.of(URI.create(source.toUri() + name)));
+        Files.write(source.resolve("large"), new byte[1_000_001]);
+        Files.createSymbolicLink(source.resolve("dangling"), Path.of("none"));
+        Files.createSymbolicLink(source.resolve("itself"), Path.of("itself"));
+        Files.createSymbolicLink(source.resolve("up"), Path.of(".."));
+        Files.createSymbolicLink(source.resolve("own"), Files.createFile(temp.resolve("store.db")));
+        try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(UnixDomainSocketAddress.of(source.resolve("socket")));
+        }
+        Replica replica = new Replica();
+
+        List<String> problems = refusal(replica, source, PLAIN).problems().stream()
+                .map(Problem::message)
+                .toList();
+
+        assertThat(replica.commands).isZero();
+        assertThat(problems.stream().map(each -> each.replaceFirst(": .*", "")))
+                .containsExactly(
+                        "\"dangling\" is a link to nothing",
+                        "\"gr\\xFCn\" has a name that is not UTF-8",
+                        "\"itself\" cannot be read",
+                        "\"large\" has 1000001 bytes; the maximum is 1000000",
+                        "\"line\\x0A\" contains a control character",
+                        "\"own\" is in use by this node",
+                        "\"quorate\" would replace the configuration of the cluster",
+                        "\"socket\" is a pipe, socket or device",
+                        "\"up\" is a link to a directory that contains it");
+        assertThat(run(replica, source, PLAIN.skipInvalid()).skipped()).isEqualTo(problems);
+        assertThat(replica.paths()).containsExactly("a\\b+%", "grün");
+    }
+
+    @Test
+    void listsPathsThatAreTooLongInTheirNewDirectory() throws IOException {
+        Path backup = export(new Replica().with(begin().put("d/".repeat(31) + "deepest", "")));
+        assertThat(refusal(new Replica(), backup, PLAIN.into("old")))
+                .hasMessageContaining("deepest\" has more than 32 names");
+    }
+
+    @Test
+    void namesPrivateKeys() throws IOException {
+        Path backup = export(new Replica()
+                .with(begin().put("priv/token.cfg", "secret")
+                        .put("nodes/a/ssl.key", "-----BEGIN RSA PRIVATE KEY-----\n")
+                        .put("nodes/a/ssl.pem", "-----BEGIN CERTIFICATE-----\n")));
+        assertThat(run(new Replica(), backup, PLAIN).warnings())
+                .singleElement()
+                .asString()
+                .contains("private keys", "nodes/a/ssl.key, priv/token.cfg.");
+    }
+
+    @Test
+    void aDamagedFileIsRefusedWhateverTheOptions() throws IOException {
+        Path backup = export(new Replica().with(begin().put("a", new byte[9000])));
+        Files.write(backup, Arrays.copyOf(Files.readAllBytes(backup), (int) Files.size(backup) - 100));
+        assertThatThrownBy(() -> run(new Replica(), backup, PLAIN.skipInvalid()))
+                .hasMessageContaining("is damaged or incomplete");
+    }
+}
