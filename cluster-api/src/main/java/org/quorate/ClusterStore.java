@@ -57,7 +57,7 @@ public interface ClusterStore {
     /** Returns the same store with another timeout, at most one day, for changes and for {@link #latest}. */
     ClusterStore withTimeout(Duration timeout);
 
-    /** Returns the newest entry at {@code path} that this node knows. */
+    /** Returns the newest entry at {@code path} that this node knows; see {@link StoreSnapshot#get}. */
     default Optional<StoreEntry> get(String path) {
         return snapshot().get(path);
     }

@@ -33,6 +33,18 @@ public final class StorePath {
         throw new IllegalArgumentException("the path \"" + shown.replaceAll("\\p{Cntrl}", "?") + "\" " + problem);
     }
 
+    /**
+     * Checks a path at which a reader has found nothing. A name that no entry can have is simply absent, but a path
+     * such as {@code /a} or {@code ./a} means an entry that may exist.
+     *
+     * @throws IllegalArgumentException if it has a slash too many, or the name {@code .} or {@code ..}
+     */
+    public static void checkSpelling(String path) {
+        if (path.isEmpty() || isValid(path)) return;
+        String enclosed = "/" + path + "/";
+        if (enclosed.contains("//") || enclosed.contains("/./") || enclosed.contains("/../")) any(path);
+    }
+
     /** Returns whether {@code path} is the path of an entry. */
     public static boolean isValid(String path) {
         return problem(path).isEmpty();

@@ -66,6 +66,25 @@ class StoreServiceTest {
     }
 
     @Test
+    void aMisspeltPathIsRefusedWhenReadingToo() {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            ClusterStore store = cluster.node(1).store();
+            store.put("limits/orders", "500").join();
+            for (String path : List.of("/limits", "limits/", "/", "limits//orders", "./limits", "a/../limits"))
+                for (ThrowingCallable read : List.<ThrowingCallable>of(
+                        () -> store.get(path),
+                        () -> store.list(path),
+                        () -> store.snapshot().walk(path),
+                        () -> store.watch(path, change -> {})))
+                    assertThatThrownBy(read)
+                            .isInstanceOf(IllegalArgumentException.class)
+                            .hasMessageContaining(path);
+            for (String absent : List.of("", "limits/.none", "limits/a\tb", "limits/" + "x".repeat(300)))
+                assertThat(store.get(absent)).isEmpty();
+        }
+    }
+
+    @Test
     void refusesWhatTheEntriesDoNotAllow() {
         try (TestCluster cluster = TestCluster.start(1)) {
             ClusterStore store = cluster.node(1).store();

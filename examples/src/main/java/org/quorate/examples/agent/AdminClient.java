@@ -90,6 +90,7 @@ public final class AdminClient implements AutoCloseable {
         try {
             while (channel.write(line) >= 0 && line.hasRemaining()) await(SelectionKey.OP_WRITE, deadline, timeout);
         } catch (IOException e) {
+            Optional<JsonObject> unused = next(timeout); // throws the refusal if the agent has not read to the end
             throw disconnected(e);
         }
     }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException.Code;
 import org.quorate.examples.json.JsonFormatException;
 import org.quorate.examples.json.JsonObject;
 import org.slf4j.Logger;
@@ -29,8 +30,10 @@ import org.slf4j.LoggerFactory;
  * messages.
  */
 final class AdminSession {
-    /** Longest request, including the line end: the largest value of the store in Base64, and some space around it. */
-    static final int MAX_REQUEST_BYTES = 1_400_000;
+    /** Longest request with its line end: the largest transaction or message, even if JSON escapes each byte as six. */
+    static final int MAX_REQUEST_BYTES = 7_000_000;
+    /** What all clients can send at the same time: the largest transaction in Base64. */
+    static final int ORDINARY_REQUEST_BYTES = 1_700_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminSession.class);
 
@@ -44,6 +47,9 @@ final class AdminSession {
 
         /** See {@link AdminRequest#keepOpen}. Returns what to run when the client is gone. Thread-safe. */
         Runnable keepOpen();
+
+        /** Whether another client may send more than {@link #ORDINARY_REQUEST_BYTES} now. */
+        boolean hasRoomForLargeRequest();
 
         /** Called when the connection is closed. */
         void closed(AdminSession session);
@@ -137,9 +143,26 @@ final class AdminSession {
             asked = true;
             finish(refusal("the request is longer than " + MAX_REQUEST_BYTES + " bytes", ""));
         } else if (!request.hasRemaining()) {
-            request = ByteBuffer.allocate(Math.min(MAX_REQUEST_BYTES, request.capacity() * 4))
-                    .put(request.flip());
+            grow();
         }
+        if (asked) request = ByteBuffer.allocate(0);
+    }
+
+    private void grow() {
+        boolean isOrdinary = request.capacity() < ORDINARY_REQUEST_BYTES;
+        if (isOrdinary || socket.hasRoomForLargeRequest()) {
+            int bytes = isOrdinary ? Math.min(ORDINARY_REQUEST_BYTES, request.capacity() * 4) : MAX_REQUEST_BYTES;
+            request = ByteBuffer.allocate(bytes).put(request.flip());
+        } else {
+            asked = true;
+            finish(refusal(
+                    "other clients are sending requests of more than " + ORDINARY_REQUEST_BYTES + " bytes; try again",
+                    Code.QUEUE_FULL.name()));
+        }
+    }
+
+    boolean isReadingLargeRequest() {
+        return request.capacity() > ORDINARY_REQUEST_BYTES;
     }
 
     /**

@@ -43,6 +43,9 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     /** Most further clients that hold a lock or wait for one. */
     static final int MAX_KEPT_OPEN = 64;
 
+    /** Most requests above {@link AdminSession#ORDINARY_REQUEST_BYTES} that are read at a time. */
+    private static final int MAX_LARGE_REQUESTS = 2;
+
     private static final long FAILURE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminSocket.class);
@@ -169,6 +172,11 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
                     MAX_KEPT_OPEN + " clients of this agent already hold or wait for a lock; see 'quorate leases'",
                     Code.QUEUE_FULL.name());
         return keptOpen::decrementAndGet;
+    }
+
+    @Override
+    public boolean hasRoomForLargeRequest() {
+        return sessions.stream().filter(AdminSession::isReadingLargeRequest).count() < MAX_LARGE_REQUESTS;
     }
 
     @Override

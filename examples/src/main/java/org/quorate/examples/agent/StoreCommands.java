@@ -74,8 +74,14 @@ final class StoreCommands {
         return new AdminException("there is no entry \"" + path + "\"", Code.NOT_FOUND.name());
     }
 
+    /** Refuses an invalid path as a change would. */
+    private static String valid(String path) {
+        Transaction unused = Transaction.begin().ifAbsent(path);
+        return path;
+    }
+
     private static void get(ClusterManager node, AdminRequest request) {
-        String path = request.text("path");
+        String path = valid(request.text("path"));
         request.answer(
                 snapshot(node, request),
                 snapshot -> snapshot.get(path).map(StoreCommands::withValue).orElseThrow(() -> notFound(path)));
@@ -83,7 +89,7 @@ final class StoreCommands {
 
     /** Sends a line for each entry, on a thread that may wait for the client. */
     private static void list(ClusterManager node, AdminRequest request) {
-        String path = request.text("path");
+        String path = request.text("path").isEmpty() ? "" : valid(request.text("path"));
         boolean isRecursive = request.body().isTrue("recursive");
         request.answer(
                 snapshot(node, request).thenApplyAsync(snapshot -> {
@@ -115,16 +121,22 @@ final class StoreCommands {
                 transaction.ifVersion(path, step.number("version").orElse(0));
             case "if-absent" -> transaction.ifAbsent(path);
             case "if-held" -> transaction.ifHeld(step.number("token").orElse(0));
-            case "put" ->
-                transaction.put(
-                        path,
-                        step.payload()
-                                .orElseThrow(() -> new AdminException("the step has no field 'text' or 'base64'")));
+            case "put" -> transaction.put(path, value(step));
             case "create-directory" -> transaction.createDirectory(path);
             case "delete" -> transaction.delete(path);
             case "move" -> transaction.move(path, step.text("to").orElse(""));
             default -> throw new AdminException("unknown step '" + kind + "'");
         };
+    }
+
+    private static byte[] value(JsonObject step) {
+        boolean hasText = step.text("text").isPresent();
+        if (hasText == step.text("base64").isPresent())
+            throw new AdminException("give the value in exactly one of the fields 'text' and 'base64'");
+        return step.payload()
+                .orElseThrow(() -> new AdminException(
+                        "the field 'base64' is not valid Base64: it may only have A-Z, a-z, 0-9, + and /, with = at its"
+                                + " end, and no line breaks"));
     }
 
     /**

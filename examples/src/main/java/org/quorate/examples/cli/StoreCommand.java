@@ -1,15 +1,19 @@
 package org.quorate.examples.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.quorate.Transaction;
 import org.quorate.examples.agent.AdminClient;
+import org.quorate.examples.agent.Failures;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.StoreText;
 import picocli.CommandLine.Command;
@@ -32,7 +36,7 @@ final class StoreCommand extends CommandGroup {
     /** Importing and copying the whole store takes longer than other requests. */
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
-    @Command(name = "get", description = "Prints a value.")
+    @Command(name = "get", description = "Prints a value, and a line break unless it ends with one.")
     int get(
             @Parameters(paramLabel = "PATH", description = PATH) String path,
             @Option(names = "--latest", description = LATEST) boolean latest,
@@ -49,7 +53,10 @@ final class StoreCommand extends CommandGroup {
             System.out.writeBytes(value);
             System.out.flush();
         } else if (entry.has("text")) {
-            out().println(entry.text("text").orElse("").stripTrailing());
+            String text = entry.text("text").orElse("");
+            if (text.endsWith("\n")) out().print(text);
+            else out().println(text);
+            out().flush();
         } else {
             throw new CliFailure("the value of " + path + " is not text; use --raw or --json");
         }
@@ -59,7 +66,12 @@ final class StoreCommand extends CommandGroup {
     @Command(name = "put", description = "Creates or replaces a value. Creates missing directories.")
     int put(
             @Parameters(index = "0", paramLabel = "PATH", description = PATH) String path,
-            @Parameters(index = "1", arity = "0..1", paramLabel = "TEXT", description = "the value") @Nullable
+            @Parameters(
+                            index = "1",
+                            arity = "0..1",
+                            paramLabel = "TEXT",
+                            description = "the value; - is standard input, unless it follows --")
+                    @Nullable
                     String text,
             @Option(names = "--file", paramLabel = "F", description = "read the value from file F; - is standard input")
                     @Nullable
@@ -69,17 +81,45 @@ final class StoreCommand extends CommandGroup {
             @Option(names = "--new", description = "only if there is no such entry") boolean isNew,
             @Option(names = "--json", description = JSON) boolean json) {
         if (isNew && version != null) throw wrongUsage("Use either --new or --if-version");
-        JsonObject put = step("put", path).putPayload(value(text, file));
+        JsonObject put = step("put", path).put("base64", Base64.getEncoder().encodeToString(value(text, file)));
         return isNew ? commit(json, token, step("if-absent", path), put) : commit(json, token, version, path, put);
     }
 
     private byte[] value(@Nullable String text, @Nullable String file) {
-        if (text != null && file == null) return text.getBytes(StandardCharsets.UTF_8);
+        if (text != null && file == null) return text.equals("-") ? dash() : text.getBytes(StandardCharsets.UTF_8);
         if (text != null || file == null) throw wrongUsage("Give the value either as TEXT or with --file");
+        return read(file);
+    }
+
+    /** Returns the standard input if it has something. Scripts without one store the dash itself. */
+    private byte[] dash() {
+        byte[] dash = {'-'};
+        if (spec().root().commandLine().getParseResult().originalArgs().contains("--")) return dash;
+        byte[] input = isInputATerminal() ? new byte[0] : read("-");
+        if (input.length > 0) return input;
+        progress("warning: nothing is piped in, so the value is \"-\"; '--file -' always reads the standard input");
+        return dash;
+    }
+
+    private static boolean isInputATerminal() {
         try {
-            return file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
+            return Path.of("/dev/stdin").toRealPath().toString().matches("/dev/(pts/|tty|console).*");
+        } catch (IOException pipe) {
+            return false;
+        }
+    }
+
+    private static byte[] read(String file) {
+        String name = file.equals("-") ? "the standard input" : file;
+        try (InputStream opened = file.equals("-") ? null : Files.newInputStream(Path.of(file))) {
+            byte[] value = (opened == null ? System.in : opened).readNBytes(Transaction.MAX_VALUE_BYTES + 1);
+            if (value.length > Transaction.MAX_VALUE_BYTES)
+                throw new CliFailure(
+                        name + " has more than " + Transaction.MAX_VALUE_BYTES + " bytes, the maximum of a value");
+            return value;
         } catch (IOException unreadable) {
-            throw new CliFailure("cannot read the file: " + unreadable);
+            throw new CliFailure(
+                    "cannot read " + name + ": " + Failures.message(unreadable).replace(": " + file, ""));
         }
     }
 

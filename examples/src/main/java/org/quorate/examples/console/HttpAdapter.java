@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsExchange;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -12,6 +13,10 @@ import java.util.Objects;
 /** Connects the JDK's server to the {@link ConsoleApi}. */
 final class HttpAdapter implements HttpHandler {
     static final int MAX_BODY_BYTES = 64 << 10;
+    /** Of a request that writes a value. JSON can escape each of its bytes as six. */
+    private static final int MAX_VALUE_BODY_BYTES = 7 * StoreRoutes.MAX_VALUE_BYTES;
+    /** How much of a refused body is read, so that its sender gets the answer and not a broken connection. */
+    private static final int MAX_DISCARDED_BYTES = 16 << 20;
 
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
@@ -52,12 +57,25 @@ final class HttpAdapter implements HttpHandler {
         exchange.close();
     }
 
+    private static void discard(InputStream body) throws IOException {
+        byte[] buffer = new byte[8192];
+        for (int left = MAX_DISCARDED_BYTES, got; left > 0 && (got = body.read(buffer)) > 0; ) left -= got;
+    }
+
     private Response answer(HttpExchange exchange) throws IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
-        if (body.length > MAX_BODY_BYTES)
-            return Response.failure(
-                    new HttpProblem(413, "TOO_LARGE", "a request may have 64 KiB; use the command line for more"));
         URI uri = exchange.getRequestURI();
+        boolean isValue =
+                exchange.getRequestMethod().equals("PUT") && uri.getRawPath().contains("/store/entries/");
+        int maxBytes = isValue ? MAX_VALUE_BODY_BYTES : MAX_BODY_BYTES;
+        byte[] body = exchange.getRequestBody().readNBytes(maxBytes + 1);
+        if (body.length > maxBytes) {
+            discard(exchange.getRequestBody());
+            return Response.failure(
+                    isValue
+                            ? StoreRoutes.tooLarge()
+                            : new HttpProblem(
+                                    413, "TOO_LARGE", "a request may have 64 KiB; use the command line for more"));
+        }
         return api.answer(new Request(
                 exchange.getRequestMethod(),
                 uri.getRawPath().substring(exchange.getHttpContext().getPath().length() - 1),

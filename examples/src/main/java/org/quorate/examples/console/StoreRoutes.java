@@ -3,7 +3,10 @@ package org.quorate.examples.console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
+import org.quorate.Transaction;
+import org.quorate.examples.agent.Failures;
 import org.quorate.examples.console.Route.Call;
 import org.quorate.examples.json.JsonObject;
 
@@ -11,6 +14,9 @@ import org.quorate.examples.json.JsonObject;
 final class StoreRoutes {
     /** Most entries of one directory in an answer; the others are only counted. */
     private static final int MAX_ENTRIES = 1000;
+
+    /** Largest value that the console writes, whatever its content. */
+    static final int MAX_VALUE_BYTES = 64 << 10;
 
     private final Operations operations;
 
@@ -24,8 +30,8 @@ final class StoreRoutes {
                         "GET /store", Role.VIEWER, call -> Response.ok(operations.ask("store status", call.fields()))),
                 new Route("GET /store/directories/{path}", Role.VIEWER, this::list),
                 new Route("GET /store/entries/{path}", Role.VIEWER, this::read),
-                new Route("PUT /store/entries/{path}", Role.ADMIN, call -> commit(call, "put", "Write {path}")),
-                new Route("DELETE /store/entries/{path}", Role.ADMIN, call -> commit(call, "delete", "Delete {path}")));
+                new Route("PUT /store/entries/{path}", Role.ADMIN, this::write),
+                new Route("DELETE /store/entries/{path}", Role.ADMIN, this::delete));
     }
 
     private Response list(Call call) {
@@ -42,6 +48,32 @@ final class StoreRoutes {
         if (call.role() != Role.ADMIN && entry.text("path").orElseThrow().startsWith(ClusterStore.CLUSTER + "/"))
             throw new HttpProblem(403, "FORBIDDEN", "a read-only session cannot read the cluster's own entries");
         return Response.ok(entry);
+    }
+
+    private Response write(Call call) {
+        if (call.fields()
+                .payload()
+                .filter(value -> value.length > MAX_VALUE_BYTES)
+                .isPresent()) throw tooLarge();
+        return commit(call, "put", "Write {path}");
+    }
+
+    static HttpProblem tooLarge() {
+        return new HttpProblem(
+                413,
+                "TOO_LARGE",
+                "the console writes values of up to " + MAX_VALUE_BYTES
+                        + " bytes; 'quorate store put --file' takes up to " + Transaction.MAX_VALUE_BYTES);
+    }
+
+    private Response delete(Call call) {
+        try {
+            return commit(call, "delete", "Delete {path}");
+        } catch (RuntimeException failed) {
+            String code = Code.CONFLICT.name();
+            if (call.request().version().isPresent() || !Failures.reason(failed).equals(code)) throw failed;
+            throw new HttpProblem(412, code, "to delete an entry, read it and send its version in the header If-Match");
+        }
     }
 
     private Response commit(Call call, String step, String title) {

@@ -317,7 +317,7 @@ paths:
       parameters: [*path]
       responses: {"200": *answer, default: *problem}
     put:
-      summary: Replaces the version in If-Match; without it, creates the value
+      summary: Replaces the version in If-Match; without it, creates the value. Up to 65536 bytes
       tags: [admin]
       parameters: [*path, *ifMatch]
       requestBody:

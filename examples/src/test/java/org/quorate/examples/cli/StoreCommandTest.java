@@ -1,9 +1,12 @@
 package org.quorate.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
+import org.quorate.Group;
+import org.quorate.Transaction;
 import org.quorate.examples.LoopbackAddress;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.agent.TestAgent;
@@ -119,6 +125,86 @@ class StoreCommandTest {
         }
         assertThat(raw.toByteArray()).isEqualTo(value);
         assertThat(run("rm", "large")).isZero();
+    }
+
+    private int runWithInput(byte[] input, String... words) {
+        InputStream standard = System.in;
+        System.setIn(new ByteArrayInputStream(input));
+        try {
+            return run(words);
+        } finally {
+            System.setIn(standard);
+        }
+    }
+
+    @Test
+    void theLimitOfAValueDoesNotDependOnItsContent() throws JsonFormatException {
+        byte[] zeros = new byte[1_000_000]; // valid UTF-8, and six times as long in JSON
+        assertThat(runWithInput(zeros, "put", "zeros", "--file", "-"))
+                .as(err.toString())
+                .isZero();
+        assertThat(run("get", "zeros", "--json")).isZero();
+        assertThat(json().payload()).hasValue(zeros);
+        assertThat(runWithInput(new byte[3_000_000], "put", "zeros", "--file", "-"))
+                .isEqualTo(1);
+        assertThat(err.toString()).contains("more than 1000000 bytes");
+        run("rm", "zeros");
+    }
+
+    private void ask(JsonObject request) {
+        AdminClient.ask(temp.resolve("node"), request, Duration.ofSeconds(30));
+    }
+
+    @Test
+    void theAgentTakesTheLargestTransactionAndMessageOfAnyContent() {
+        List<JsonObject> steps = new ArrayList<>();
+        for (int i = 0; i < Transaction.MAX_STEPS; i++)
+            steps.add(
+                    new JsonObject().put("step", "put").put("path", "full/" + i).putPayload(new byte[228]));
+        ask(new JsonObject().put("command", "store commit").put("steps", steps));
+        assertThat(run("rm", "-r", "full")).isZero();
+        JsonObject send = new JsonObject().put("command", "group send").put("group", "large");
+        ask(send.put("text", "\0".repeat(Group.MAX_MESSAGE_BYTES)));
+        assertThatThrownBy(() -> ask(send.put("text", "\0".repeat(Group.MAX_MESSAGE_BYTES + 1))))
+                .hasMessageContaining("at most " + Group.MAX_MESSAGE_BYTES);
+        assertThatThrownBy(() -> ask(send.put("text", "x".repeat(9_000_000))))
+                .hasMessageContaining("the request is longer than");
+    }
+
+    @Test
+    void refusesAnInvalidPathWhenReadingToo() {
+        run("put", "paths/orders", "500");
+        for (String path : List.of("/paths/orders", "paths/", "/", "paths/orders\r"))
+            for (String command : List.of("get", "ls", "watch", "rm")) {
+                forget();
+                assertThat(run(command, path)).as("%s %s", command, path).isEqualTo(1);
+                assertThat(err.toString()).contains("the path ");
+            }
+        assertThat(run("get", "")).isEqualTo(1);
+        run("rm", "-r", "paths");
+    }
+
+    @Test
+    void printsAValueWithItsSpacesAndOneLineBreak() {
+        for (String value : List.of("a \t ", "a \n", "a\n\n", "")) {
+            run("put", "spaces", value);
+            assertThat(run("get", "spaces")).isZero();
+            assertThat(out.toString()).isEqualTo(value.endsWith("\n") ? value : value + "\n");
+        }
+    }
+
+    @Test
+    void aDashIsWhatIsPipedIn() {
+        byte[] piped = "x\n".getBytes(StandardCharsets.UTF_8);
+        assertThat(runWithInput(piped, "put", "dash/piped", "-")).isZero();
+        assertThat(runWithInput(piped, "put", "dash/literal", "--", "-")).isZero();
+        assertThat(err.toString()).isEmpty();
+        assertThat(runWithInput(new byte[0], "put", "dash/alone", "-")).isZero();
+        assertThat(err.toString()).contains("warning: nothing is piped in");
+        Map.of("piped", "x\n", "literal", "-\n", "alone", "-\n").forEach((name, value) -> {
+            run("get", "dash/" + name);
+            assertThat(out.toString()).as(name).isEqualTo(value);
+        });
     }
 
     @Test

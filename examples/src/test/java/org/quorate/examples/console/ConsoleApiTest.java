@@ -324,6 +324,24 @@ class ConsoleApiTest {
     }
 
     @Test
+    void explainsInvalidPathsAndValuesOfTheStore() throws IOException {
+        assertRefused("GET /store/entries/%2Flimits", "", "begins or ends with a slash");
+        assertRefused("GET /store/directories/limits%2F", "", "begins or ends with a slash");
+        assertRefused("PUT /store/entries/a", "{'base64':'no base64'}", "is not valid Base64");
+        assertRefused("PUT /store/entries/a", "{'text':'1','base64':'Mg=='}", "exactly one of the fields");
+    }
+
+    @Test
+    void theLimitOfAValueDoesNotDependOnItsContent() throws IOException {
+        String escaped = "{'text':'" + "\\u0000".repeat(StoreRoutes.MAX_VALUE_BYTES) + "'}";
+        assertThat(admin.send("PUT /store/entries/zeros", escaped).status()).isEqualTo(200);
+        for (int bytes : new int[] {StoreRoutes.MAX_VALUE_BYTES + 1, 8_000_000})
+            assertThat(admin.send("PUT /store/entries/large", "{'text':'" + "x".repeat(bytes) + "'}")
+                            .body())
+                    .contains("413", "up to 65536 bytes");
+    }
+
+    @Test
     void theStoreOnlyReplacesTheVersionThatWasRead() throws IOException {
         String entry = " /store/entries/limits%2Fa+b";
         RawClient reader =
@@ -331,6 +349,9 @@ class ConsoleApiTest {
         assertThat(admin.send("PUT" + entry, "{'text':'2'}").status()).isEqualTo(412);
         assertThat(reader.send("PUT" + entry, "{'text':'3'}").status()).isEqualTo(200);
         assertThat(reader.send("DELETE" + entry).status()).isEqualTo(412);
+        assertThat(admin.send("DELETE" + entry).status()).isEqualTo(412);
+        assertThat(admin.send("DELETE" + entry).body()).contains("send its version in the header If-Match");
+        assertThat(admin.send("DELETE /store/entries/none").status()).isEqualTo(404);
         assertThat(node.store().get("limits/a+b").orElseThrow().text()).isEqualTo("3");
     }
 

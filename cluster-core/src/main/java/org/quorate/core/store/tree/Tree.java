@@ -10,6 +10,7 @@ import org.quorate.ClusterStore;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 import org.quorate.engine.BrokenInvariantException;
+import org.quorate.internal.StorePath;
 
 /** One version of the store. Immutable; shares all unchanged entries with the version before it. */
 public final class Tree implements StoreSnapshot {
@@ -100,13 +101,17 @@ public final class Tree implements StoreSnapshot {
     @Override
     public Optional<StoreEntry> get(String path) {
         Inode inode = root.find(path);
+        if (inode == null) StorePath.checkSpelling(path);
         return inode == null ? Optional.empty() : Optional.of(new TreeEntry(path, inode));
     }
 
     @Override
     public List<StoreEntry> list(String directory) {
         TreeEntry entry = entry(directory);
-        if (entry == null) return List.of();
+        if (entry == null) {
+            StorePath.checkSpelling(directory);
+            return List.of();
+        }
         Location location = entry.location();
         List<StoreEntry> entries = new ArrayList<>();
         for (Children.Named each : entry.inode().children.sorted()) entries.add(new TreeEntry(location, (Inode) each));

@@ -185,8 +185,9 @@ public final class TreeEdit {
         String name = condition.path().isEmpty() ? "the store" : '"' + condition.path() + '"';
         String message = found == 0
                 ? " does not exist; the required version is " + condition.version()
-                : " has version " + found
-                        + (condition.version() == 0 ? ", but must not exist" : ", not " + condition.version());
+                : condition.version() == 0
+                        ? " already exists, with version " + found
+                        : " has version " + found + ", not " + condition.version();
         return new Refused(Code.CONFLICT, condition.path(), name + message);
     }
 

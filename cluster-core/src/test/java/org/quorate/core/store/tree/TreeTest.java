@@ -108,7 +108,7 @@ class TreeTest {
         assertThat(refused(BEGIN.ifVersion("a", 2).put("a", "3")))
                 .isEqualTo(new Refused(Code.CONFLICT, "a", "\"a\" has version 3, not 2"));
         assertThat(refused(BEGIN.ifAbsent("a").put("a", "3")).message())
-                .isEqualTo("\"a\" has version 3, but must not exist");
+                .isEqualTo("\"a\" already exists, with version 3");
         assertThat(refused(BEGIN.ifVersion("d", 1)).message())
                 .isEqualTo("\"d\" does not exist; the required version is 1");
         assertThat(refused(BEGIN.ifVersion("", 1)).message()).isEqualTo("the store has version 3, not 1");
