@@ -43,6 +43,14 @@ public interface ClusterStatus {
     /** Returns every other node as the transport sees it, in ascending order. */
     List<PeerStatus> peers();
 
+    /**
+     * Returns the missing nodes whose process is known to have exited, and when that was noticed: their host reported a
+     * closed port, and they have not been reachable since. Any other missing node may be running and cut off.
+     */
+    default Map<NodeId, Instant> exits() {
+        return Map.of();
+    }
+
     /** Returns every link to every other node. */
     List<LinkStatus> links();
 

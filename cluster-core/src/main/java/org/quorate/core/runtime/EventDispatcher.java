@@ -448,6 +448,11 @@ final class EventDispatcher implements NodeEvents {
     }
 
     @Override
+    public void peerExited(NodeId peer, boolean hasExited) {
+        statusTracker.setExited(peer, hasExited);
+    }
+
+    @Override
     public void linkChanged(LinkStatus link) {
         notifyAll(each -> each.onLinkChange(link));
     }

@@ -241,12 +241,14 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     public void peerChanged(NodeId peer, boolean reachable, String why) {
         if (!stopped) LOG.info("node {}: node {} is {}: {}", self, peer, reachable ? "reachable" : "unreachable", why);
         guarded(() -> flight.peerChanged(peer, reachable, why));
+        if (reachable) guarded(() -> events.peerExited(peer, false));
         if (reachable) submit(new NodeInput.PeerReachable(peer));
     }
 
     @Override
     public void peerGone(NodeId peer) {
         if (!stopped) LOG.info("node {}: the process of node {} has exited", self, peer);
+        guarded(() -> events.peerExited(peer, true));
         submit(new NodeInput.PeerGone(peer));
     }
 

@@ -8,6 +8,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.GroupChange;
 import org.quorate.LinkStatus;
+import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.RingView;
@@ -41,6 +42,9 @@ interface NodeEvents {
 
     /** A link went up or down, or its diagnosis changed. */
     void linkChanged(LinkStatus link);
+
+    /** The process of a peer has exited, or the peer is reachable again. */
+    void peerExited(NodeId peer, boolean hasExited);
 
     void configurationApplied(ClusterConfig config);
 

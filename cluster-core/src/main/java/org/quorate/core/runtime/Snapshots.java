@@ -147,13 +147,47 @@ public final class Snapshots {
             List<PeerStatus> peers,
             List<LinkStatus> links,
             Map<String, Long> counters,
-            ClusterConfig config)
+            ClusterConfig config,
+            Map<NodeId, Instant> exits)
             implements ClusterStatus {
         /** Copies the collections. */
         public StatusSnapshot {
             peers = List.copyOf(peers);
             links = List.copyOf(links);
             counters = Map.copyOf(counters);
+            exits = Map.copyOf(exits);
+        }
+
+        /** Creates a status without exits. */
+        public StatusSnapshot(
+                Instant time,
+                String clusterName,
+                long configVersion,
+                String transport,
+                boolean isSecure,
+                String quorumProvider,
+                Member self,
+                View view,
+                Quorum quorum,
+                List<PeerStatus> peers,
+                List<LinkStatus> links,
+                Map<String, Long> counters,
+                ClusterConfig config) {
+            this(
+                    time,
+                    clusterName,
+                    configVersion,
+                    transport,
+                    isSecure,
+                    quorumProvider,
+                    self,
+                    view,
+                    quorum,
+                    peers,
+                    links,
+                    counters,
+                    config,
+                    Map.of());
         }
     }
 }

@@ -37,6 +37,7 @@ final class StatusTracker {
     private final NodeId self;
     private final Clock clock;
     private final Map<NodeId, Instant> missingSince = new HashMap<>();
+    private final Map<NodeId, Instant> exits = new HashMap<>();
     private final Map<NodeId, Map<String, String>> attributes = new HashMap<>();
     private final Map<NodeId, String> versions = new HashMap<>();
     private @Nullable QuorumWarnings quorumWarnings;
@@ -54,6 +55,7 @@ final class StatusTracker {
     void configure(ClusterConfig changed) {
         config = changed;
         missingSince.keySet().removeIf(node -> changed.node(node).isEmpty());
+        exits.keySet().removeIf(node -> changed.node(node).isEmpty());
         findWarnings();
     }
 
@@ -76,6 +78,12 @@ final class StatusTracker {
         attributes.keySet().removeIf(node -> isForgotten(node, next));
         versions.keySet().removeIf(node -> isForgotten(node, next));
         view = next;
+    }
+
+    /** Notes that the process of a node has exited, or that it is reachable again. */
+    void setExited(NodeId node, boolean hasExited) {
+        if (hasExited) exits.putIfAbsent(node, clock.instant());
+        else exits.remove(node);
     }
 
     private boolean isForgotten(NodeId node, RingView next) {
@@ -143,6 +151,8 @@ final class StatusTracker {
         TreeMap<String, Long> sums = new TreeMap<>();
         for (Map<String, Long> each : counters) each.forEach((name, value) -> sums.merge(name, value, Long::sum));
         ViewSnapshot present = view(quorum);
+        Map<NodeId, Instant> exited = new HashMap<>(exits);
+        for (Member each : present.members()) exited.remove(each.id());
         return new StatusSnapshot(
                 clock.instant(),
                 config.clusterName(),
@@ -156,6 +166,7 @@ final class StatusTracker {
                 peers,
                 links,
                 sums,
-                config);
+                config,
+                exited);
     }
 }
