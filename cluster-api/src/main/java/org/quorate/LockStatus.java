@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The locks of the cluster as one node knows them.
+ * The locks of the cluster as one node knows them: the last known state unless {@link StoreStatus#isWritable}.
  *
  * @param leaseTime how long a renewal lasts on this node, without a freeze
  * @param renewalAge the time since this node's last renewal; empty if there was none
@@ -25,7 +25,8 @@ public record LockStatus(Duration leaseTime, Optional<Duration> renewalAge, List
      * @param holder who has it
      * @param takeover when the next holder starts if this one is lost
      * @param since by a wall clock of the cluster; empty until the holder has started
-     * @param isHolderPresent false while the cluster waits for the lease of a lost node to expire
+     * @param isHolderPresent false if its node is lost or not in this node's view, or is this node and its lease has
+     *     expired
      * @param waiting the node of each waiting request, in order
      */
     public record Lock(

@@ -1,6 +1,8 @@
 package org.quorate;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,8 +13,13 @@ import java.util.concurrent.CompletableFuture;
  * <p>Only Quorate implements this interface.
  */
 public interface ServiceAdmin {
-    /** Returns all services as this node knows them. */
+    /** Returns all services as this node knows them: the last known state unless {@link StoreStatus#isWritable}. */
     CompletableFuture<ServiceStatus> status();
+
+    /** Returns, by the name of each service, the nodes that offer it, in ascending order. */
+    default CompletableFuture<Map<String, List<NodeId>>> offers() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("offers are not listed"));
+    }
 
     /**
      * Moves a service and those that run together with it. Each one stops before it starts on {@code node}. Completes

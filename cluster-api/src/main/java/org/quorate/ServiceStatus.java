@@ -38,7 +38,7 @@ public record ServiceStatus(List<Service> services, List<String> maintenance, Op
         RUNNING,
         /** It was asked to stop, so that it can start on another node. */
         MOVING,
-        /** Its node is lost. The cluster waits for the lease to expire. */
+        /** Its node is lost. It starts elsewhere when the lease has expired and the store is writable. */
         FENCING,
         /** It has failed on all nodes that offer it and may run it, or all its offers were rejected. */
         FAILED

@@ -1,5 +1,6 @@
 package org.quorate;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -15,6 +16,14 @@ public interface StoreStatus {
 
     /** Returns one line for people: whether changes are possible, why not, and what to do. */
     String message();
+
+    /**
+     * Returns when this node noticed that the store is no longer writable, by its wall clock. Its entries, locks and
+     * services may be as old as that. Empty if the store is writable, or has not been since the replica started.
+     */
+    default Optional<Instant> readOnlySince() {
+        return Optional.empty();
+    }
 
     /** Returns the store's id; empty if this node has no store yet. */
     Optional<UUID> id();

@@ -187,6 +187,7 @@ public final class LeaseService implements NodeLeases, LockService {
                 engine.renewalAge(driver.loop().nowNanos()),
                 engine.report().locks().stream()
                         .filter(lock -> !lock.name().startsWith(INTERNAL))
+                        .map(LostHolders.of(node, engine)::correct)
                         .toList())));
     }
 

@@ -2,6 +2,7 @@ package org.quorate.core.lease;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.Member;
+import org.quorate.NodeId;
 import org.quorate.ServiceAdmin;
 import org.quorate.ServiceStatus;
 import org.quorate.core.store.StoreService;
@@ -28,7 +30,13 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
     }
 
     private CompletableFuture<ServiceStatus> read() {
-        return queries.read(engine -> notes.addTo(engine.report().services()));
+        return queries.read(engine ->
+                LostHolders.of(node, engine).correct(notes.addTo(engine.report().services())));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, List<NodeId>>> offers() {
+        return workers.request(() -> queries.read(engine -> engine.report().offers()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.quorate.core.store;
 
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,8 @@ public final class LeaseDriver {
 
     private Consumer<LeaseEffect> host = effect -> {};
     private ClusterConfig config;
+    private boolean isWritable;
+    private Optional<Instant> interruptedAt = Optional.empty();
     private EventLoop.@Nullable Alarm alarm;
     private long alarmNanos = Long.MAX_VALUE;
 
@@ -103,7 +106,16 @@ public final class LeaseDriver {
         }
         if (!engine.hasStanding(isServing, group.isQuorate()))
             note(new LeaseInput.Standing(isServing, group.isQuorate()));
+        if (isWritable != (isServing && group.isQuorate())) {
+            isWritable = !isWritable;
+            interruptedAt = isWritable ? Optional.empty() : Optional.of(clock.instant());
+        }
         proceed();
+    }
+
+    /** Returns when the replica stopped serving or the node lost quorum; empty if neither is the case. */
+    Optional<Instant> interruptedAt() {
+        return interruptedAt;
     }
 
     private void proceed() {

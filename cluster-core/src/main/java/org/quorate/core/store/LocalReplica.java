@@ -206,9 +206,10 @@ final class LocalReplica {
     }
 
     StoreStatus status() {
-        return running == null
+        StatusSnapshot status = running == null
                 ? StatusSnapshot.replaced(history.newest(), disk.problem())
                 : StatusSnapshot.of(running.engine.status(), history.newest(), disk.problem());
+        return status.interruptedAt(leases.interruptedAt());
     }
 
     private final class Host implements ReplicaDriver.Host {

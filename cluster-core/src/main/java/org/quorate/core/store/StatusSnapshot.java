@@ -1,5 +1,6 @@
 package org.quorate.core.store;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,7 +18,8 @@ record StatusSnapshot(
         long version,
         int entries,
         long bytes,
-        List<StoreReplica> replicas)
+        List<StoreReplica> replicas,
+        Optional<Instant> readOnlySince)
         implements StoreStatus {
     /** Returns the state while the replica is replaced by an empty one. */
     static StatusSnapshot replaced(Tree tree, String diskProblem) {
@@ -38,6 +40,12 @@ record StatusSnapshot(
                 tree.version(),
                 tree.entries(),
                 tree.bytes(),
-                replica.replicas());
+                replica.replicas(),
+                Optional.empty());
+    }
+
+    /** Returns a copy that has been read-only since {@code time}, unless it is writable. */
+    StatusSnapshot interruptedAt(Optional<Instant> time) {
+        return isWritable ? this : new StatusSnapshot(false, message, id, version, entries, bytes, replicas, time);
     }
 }

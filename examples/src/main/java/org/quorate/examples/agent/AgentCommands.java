@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,8 +22,10 @@ import org.quorate.Quorum;
 import org.quorate.Readiness;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.LinksText;
+import org.quorate.examples.status.NodeReport;
 import org.quorate.examples.status.StatusJson;
 import org.quorate.examples.status.StatusText;
+import org.quorate.examples.status.StoreHealth;
 
 /**
  * Executes the requests of an agent's clients. The field {@code command} selects the command. Reports also have the
@@ -69,9 +72,11 @@ public final class AgentCommands {
                 "join-info",
                 (node, r) ->
                         r.answer(node.admin().joinInfo(), info -> new JsonObject().put("joinInfo", info.encode())));
-        all.put("expected", (node, r) -> quorum(r, node.quorumOverrides().setExpectedVotes(r.number("votes"))));
-        all.put("votes", (node, r) -> quorum(r, node.quorumOverrides().setVotes(nodeId(r), r.number("votes"))));
-        all.put("cancel-wait", (node, r) -> quorum(r, node.quorumOverrides().cancelWaitForAll()));
+        all.put("expected", (node, r) -> quorum(node, r, node.quorumOverrides().setExpectedVotes(r.number("votes"))));
+        all.put("votes", (node, r) -> quorum(node, r, node.quorumOverrides().setVotes(nodeId(r), r.number("votes"))));
+        all.put(
+                "cancel-wait",
+                (node, r) -> quorum(node, r, node.quorumOverrides().cancelWaitForAll()));
         return all;
     }
 
@@ -178,17 +183,31 @@ public final class AgentCommands {
                 if (failure != null) request.succeed(StatusJson.notRunning("STANDALONE", Failures.message(failure)));
                 else
                     request.answer(
-                            running.status(),
-                            status -> answer(
-                                    request,
-                                    status,
-                                    StatusJson::status,
-                                    s -> StatusText.status(s, ZoneId.systemDefault())));
+                            NodeReport.of(running),
+                            report -> isText(request)
+                                    ? new JsonObject().put("text", report.text(ZoneId.systemDefault()))
+                                    : report.json());
             });
     }
 
-    private static void quorum(AdminRequest request, CompletableFuture<Quorum> change) {
-        request.answer(change, quorum -> StatusJson.quorum(quorum).put("text", quorum.message() + "\n"));
+    /** Votes do not replace replicas, so the answer warns if the store stays read-only. */
+    private static void quorum(ClusterManager node, AdminRequest request, CompletableFuture<Quorum> change) {
+        request.answer(
+                change.thenCompose(quorum -> NodeReport.of(node).thenApply(report -> json(quorum, report.store()))),
+                answer -> answer);
+    }
+
+    private static JsonObject json(Quorum quorum, StoreHealth store) {
+        Optional<String> warning = store.remedy()
+                .filter(remedy -> quorum.isQuorate() && store.lacksMajority())
+                .map(remedy -> "the store is still read-only: " + remedy);
+        return StatusJson.quorum(quorum)
+                .put("warnings", warning.stream().toList())
+                .put(
+                        "text",
+                        quorum.message() + "\n"
+                                + warning.map(text -> "Warning: " + text + ".\n")
+                                        .orElse(""));
     }
 
     private static NodeId nodeId(AdminRequest request) {

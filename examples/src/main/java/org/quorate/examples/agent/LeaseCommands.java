@@ -12,14 +12,15 @@ import org.quorate.LeaderElection;
 import org.quorate.LockOptions;
 import org.quorate.ServiceAdmin;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.LastKnown;
 import org.quorate.examples.status.LeaseReports;
 
 /** The commands {@code lead}, {@code leases} and {@code services}. */
 final class LeaseCommands {
     static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = Map.of(
             "lead", LeaseCommands::lead,
-            "leases", (node, r) -> r.answer(node.locks().status(), LeaseReports::locks),
-            "services list", (node, r) -> r.answer(node.services().status(), LeaseReports::services),
+            "leases", (node, r) -> r.answer(locks(node), report -> report),
+            "services list", (node, r) -> r.answer(services(node), report -> report),
             "services move", change((all, r) -> all.move(r.text("name"), r.text("node"))),
             "services reset", change((all, r) -> all.reset(r.text("name"))),
             "services maintenance",
@@ -30,13 +31,22 @@ final class LeaseCommands {
 
     private LeaseCommands() {}
 
+    private static CompletableFuture<JsonObject> locks(ClusterManager node) {
+        return LastKnown.mark(node, node.locks().status().thenApply(LeaseReports::locks));
+    }
+
+    private static CompletableFuture<JsonObject> services(ClusterManager node) {
+        ServiceAdmin all = node.services();
+        return LastKnown.mark(node, all.status().thenCombine(all.offers(), LeaseReports::services));
+    }
+
     /** Makes a change, and answers with the services after it. */
     private static BiConsumer<ClusterManager, AdminRequest> change(
             BiFunction<ServiceAdmin, AdminRequest, CompletableFuture<Void>> change) {
         return (node, request) -> {
             CompletableFuture<Void> changed = change.apply(node.services(), request);
             request.progress("waiting for the cluster");
-            request.answer(changed.thenCompose(done -> node.services().status()), LeaseReports::services);
+            request.answer(changed.thenCompose(done -> services(node)), report -> report);
         };
     }
 

@@ -26,6 +26,7 @@ import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
 import org.quorate.Transaction;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.LastKnown;
 import org.quorate.examples.status.StoreText;
 
 /** The commands {@code store}. */
@@ -83,8 +84,28 @@ final class StoreCommands {
     private static void get(ClusterManager node, AdminRequest request) {
         String path = valid(request.text("path"));
         request.answer(
-                snapshot(node, request),
-                snapshot -> snapshot.get(path).map(StoreCommands::withValue).orElseThrow(() -> notFound(path)));
+                read(
+                        node,
+                        request,
+                        snapshot ->
+                                snapshot.get(path).map(StoreCommands::withValue).orElseThrow(() -> notFound(path))),
+                answer -> answer);
+    }
+
+    /** Calls {@code reader} on a thread that may wait. Marks its answer, or its refusal, if the replica may be old. */
+    private static CompletableFuture<JsonObject> read(
+            ClusterManager node, AdminRequest request, Function<StoreSnapshot, JsonObject> reader) {
+        return snapshot(node, request)
+                .thenCompose(snapshot -> node.store().status().thenApplyAsync(status -> {
+                    try {
+                        return reader.apply(snapshot).putAll(LastKnown.fields(status));
+                    } catch (AdminException absent) {
+                        throw LastKnown.warning(status)
+                                .map(warning ->
+                                        new AdminException(absent.getMessage() + ". " + warning, absent.reason()))
+                                .orElse(absent);
+                    }
+                }));
     }
 
     /** Sends a line for each entry, on a thread that may wait for the client. */
@@ -92,12 +113,12 @@ final class StoreCommands {
         String path = request.text("path").isEmpty() ? "" : valid(request.text("path"));
         boolean isRecursive = request.body().isTrue("recursive");
         request.answer(
-                snapshot(node, request).thenApplyAsync(snapshot -> {
+                read(node, request, snapshot -> {
                     entries(snapshot, path, isRecursive)
                             .forEach(entry -> request.message(json(entry).put("kind", "entry")));
-                    return snapshot;
+                    return new JsonObject().put("version", snapshot.version());
                 }),
-                snapshot -> new JsonObject().put("version", snapshot.version()));
+                answer -> answer);
     }
 
     private static Stream<StoreEntry> entries(StoreSnapshot snapshot, String path, boolean isRecursive) {

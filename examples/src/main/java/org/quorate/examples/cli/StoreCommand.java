@@ -47,6 +47,7 @@ final class StoreCommand extends CommandGroup {
             out().println(entry.without("ok"));
             return 0;
         }
+        entry.text("lastKnownWarning").ifPresent(this::progress);
         byte[] value =
                 entry.payload().orElseThrow(() -> new CliFailure(path + " is a directory; use 'quorate store ls'"));
         if (raw) {
@@ -169,6 +170,7 @@ final class StoreCommand extends CommandGroup {
         List<JsonObject> entries = new ArrayList<>();
         JsonObject answer = stream(
                 request("list", path).put("recursive", recursive).put("latest", latest), line -> !entries.add(line));
+        if (!json) answer.text("lastKnownWarning").ifPresent(this::progress);
         if (json) print(answer.without("ok").put("entries", entries), true);
         else out().print(StoreText.entries(entries));
         out().flush();

@@ -167,6 +167,11 @@ public final class JsonObject {
         return set(name, value.map(Object::toString).orElse(null));
     }
 
+    /** Sets a time like {@link #put(String, Instant)}, or null if {@code value} is empty. */
+    public JsonObject putTime(String name, Optional<Instant> value) {
+        return putText(name, value.map(ISO_MILLIS::format));
+    }
+
     /** Sets a whole number, or null if {@code value} is empty. */
     public JsonObject putNumber(String name, OptionalLong value) {
         return set(name, value.isPresent() ? (Object) value.getAsLong() : null);

@@ -2,7 +2,9 @@ package org.quorate.examples.status;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -46,6 +48,16 @@ public final class LeaseReports {
                 .put("text", text(status));
     }
 
+    /** Like {@link #services(ServiceStatus)}, with the ids of the nodes that offer each in {@code offeredBy}. */
+    public static JsonObject services(ServiceStatus status, Map<String, List<NodeId>> offers) {
+        JsonObject report = services(status);
+        for (JsonObject each : report.objects("services")) {
+            List<NodeId> nodes = offers.getOrDefault(each.text("name").orElseThrow(), List.of());
+            each.put("offeredBy", nodes.stream().map(NodeId::value).toList());
+        }
+        return report;
+    }
+
     private static JsonObject json(LockStatus.Lock lock) {
         return new JsonObject()
                 .put("name", lock.name())
@@ -56,7 +68,7 @@ public final class LeaseReports {
                 .put("waiting", lock.waiting().stream().map(NodeId::value).toList());
     }
 
-    private static JsonObject json(ServiceStatus.Service service) {
+    static JsonObject json(ServiceStatus.Service service) {
         return new JsonObject()
                 .put("name", service.name())
                 .put("state", service.state().name())

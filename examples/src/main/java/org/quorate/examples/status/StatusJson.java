@@ -111,6 +111,8 @@ public final class StatusJson {
                 .put("counters", new JsonObject())
                 .put("peers", List.of())
                 .putNull("device")
+                .putNull("store")
+                .put("services", List.of())
                 .put("text", StatusText.notRunning(why));
     }
 
@@ -316,7 +318,11 @@ public final class StatusJson {
 
     private static List<JsonObject> missingList(ClusterStatus status) {
         return status.quorum().explanation().missing().stream()
-                .map(StatusJson::missing)
+                .map(each -> missing(each)
+                        .putTime(
+                                "exitedAt",
+                                Optional.ofNullable(
+                                        status.exits().get(each.node().id()))))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package org.quorate.examples.status;
 
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -42,6 +43,11 @@ public final class StatusText {
 
     /** Returns the complete status with times in {@code zone}. */
     public static String status(ClusterStatus status, ZoneId zone) {
+        return status(status, zone, List.of());
+    }
+
+    /** {@code more} are labels and values for the first section, because scripts read the last one to its end. */
+    static String status(ClusterStatus status, ZoneId zone, List<Map.Entry<String, String>> more) {
         StringBuilder out = new StringBuilder(1024);
         QuorumState quorum = status.quorum().state();
 
@@ -51,6 +57,8 @@ public final class StatusText {
         field(out, "Transport:", status.transport());
         field(out, "Secure auth:", status.isSecure() ? "on" : "off");
         if (status.self().version().isPresent()) field(out, "Software:", versions(status));
+        for (Map.Entry<String, String> each : more)
+            field(out, each.getKey(), each.getValue().replaceAll("\\p{C}+", " "));
         out.append('\n');
 
         heading(out, "Quorum information");
@@ -73,6 +81,10 @@ public final class StatusText {
         heading(out, "Membership information");
         table(out, status, StatusText::hex, StatusText::address);
         return out.toString();
+    }
+
+    static String time(Instant time, ZoneId zone) {
+        return CTIME.format(time.atZone(zone));
     }
 
     /** Returns the version of all members, or the members of each version. */

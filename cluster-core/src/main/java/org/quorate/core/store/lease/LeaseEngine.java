@@ -110,6 +110,11 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
                 : Optional.of(Duration.ofNanos(nowNanos - renewedNanos));
     }
 
+    /** Whether this node has no valid lease, and cannot record that in the table. */
+    public boolean hasExpiredUnrecorded() {
+        return expiryNanos == NEVER && !mayAct();
+    }
+
     /** Returns the greatest age that a renewal had when the next one came. */
     public Duration longestRenewalAge() {
         return Duration.ofNanos(longestGapNanos);

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.LeaseHolder;
 import org.quorate.LockOptions;
 import org.quorate.LockStatus;
+import org.quorate.NodeId;
 import org.quorate.ServiceStatus;
 import org.quorate.ServiceStatus.State;
 
@@ -52,6 +55,21 @@ public final class LeaseReport {
     /** Returns one service; empty if no node offers it. */
     public Optional<ServiceStatus.Service> service(String name) {
         return Optional.ofNullable(records.service(name)).map(each -> describe(each, new Scheduler(records)));
+    }
+
+    /** Returns the present nodes that offer each service. */
+    public Map<String, List<NodeId>> offers() {
+        return records.services().stream().collect(Collectors.toUnmodifiableMap(Service::name, this::offering));
+    }
+
+    private List<NodeId> offering(Service service) {
+        return Stream.concat(Stream.ofNullable(records.holder(service.name())), records.queue(service.name()).stream())
+                .map(records::sessionOf)
+                .filter(Session::isPresent)
+                .map(each -> each.member().node())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Whether a service has started on this node, and stays. */
