@@ -66,8 +66,9 @@ final class ConsoleSwitch {
                     "the console already runs on port " + link.getPort() + "; stop it with 'quorate console --off'");
         String hint = console.fingerprint()
                 .map(sha256 -> "Fingerprint of the certificate: " + sha256)
-                .orElse("From another machine, first run: ssh -L " + link.getPort() + ":" + link.getAuthority()
-                        + " HOST");
+                .orElse(
+                        "From another machine, first run: ssh -L " + link.getPort() + ":" + link.getAuthority()
+                                + " HOST\nIf that port is taken there, choose another as the first number, and put it into the link.");
         return JsonObject.withSchema()
                 .put("link", link.toString())
                 .putText("fingerprint", console.fingerprint())

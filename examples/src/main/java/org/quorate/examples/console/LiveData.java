@@ -20,6 +20,7 @@ import org.quorate.Registration;
 import org.quorate.examples.agent.Failures;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.ConfigJson;
+import org.quorate.examples.status.NodeReport;
 import org.quorate.examples.status.StatusJson;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,9 @@ final class LiveData implements AutoCloseable {
     // confined to the thread
     private @Nullable ClusterManager observed;
     private Registration listener = () -> {};
+    private Registration watch = () -> {};
+    private StatusActivity differences = new StatusActivity(activity);
+    private ConfigActivity configurations = new ConfigActivity(activity);
     private CompletableFuture<Void> closed = new CompletableFuture<>();
     private List<?> published = List.of();
     private @Nullable Figures counted;
@@ -106,7 +110,7 @@ final class LiveData implements AutoCloseable {
 
     private void tick() {
         streams.tick();
-        if (streams.hasReaders() || hour.isDue(Instant.now())) look();
+        if (streams.hasReaders() || configurations.hasPending() || hour.isDue(Instant.now())) look();
     }
 
     private void look() {
@@ -140,6 +144,7 @@ final class LiveData implements AutoCloseable {
     }
 
     private void withoutNode(String state, String band, String why) {
+        configurations = new ConfigActivity(activity);
         if (isNews(List.of(band, why)))
             publish(
                     "status",
@@ -151,13 +156,19 @@ final class LiveData implements AutoCloseable {
     }
 
     private void sample(ClusterManager running) {
-        ClusterStatus status = status();
-        if (isNews(essence(status)))
+        NodeReport report = NodeReport.of(running)
+                .orTimeout(STATUS_SECONDS, TimeUnit.SECONDS)
+                .join();
+        ClusterStatus status = report.cluster();
+        configurations.stored(running.store().snapshot());
+        configurations.update(status.config());
+        differences.update(report);
+        if (isNews(essence(report)))
             publish(
                     "status",
-                    StatusJson.status(status)
+                    report.json()
                             .put("config", ConfigJson.settings(status.config()))
-                            .put("overview", new Overview(status).json()));
+                            .put("overview", new Overview(report).json()));
         Figures figures = new Figures(status, messageRate(status));
         Map<String, Integer> series = figures.series();
         hour.add(status.time(), series);
@@ -174,6 +185,11 @@ final class LiveData implements AutoCloseable {
         closed = running.whenClosed();
         listener.close();
         listener = running.addListener(new NodeActivity(activity, this::refresh));
+        differences = new StatusActivity(activity);
+        ConfigActivity versions = new ConfigActivity(activity);
+        configurations = versions;
+        watch.close();
+        watch = running.store().watch(ConfigActivity.PATH, change -> versions.stored(change.snapshot()));
         observed = running;
         counted = null;
         hour.add(Instant.now(), Map.of()); // forgets the series of a former cluster
@@ -189,12 +205,23 @@ final class LiveData implements AutoCloseable {
     }
 
     /** Returns what pages show of a status, without the figures. */
-    private static List<?> essence(ClusterStatus status) {
+    private static List<?> essence(NodeReport report) {
+        ClusterStatus status = report.cluster();
         List<?> links = status.links().stream()
                 .map(link ->
                         List.of(link.isUp(), link.isActive(), link.diagnosis().kind()))
                 .toList();
-        return List.of(status.view().id(), status.quorum().state(), status.config(), Overview.band(status), links);
+        return List.of(
+                status.view().id(),
+                status.quorum().state(),
+                status.config(),
+                Overview.band(report),
+                links,
+                status.exits(),
+                report.services(),
+                report.store().reason(),
+                report.store().lacksMajority(),
+                WorkNotes.isStoreDown(report));
     }
 
     private boolean isNews(List<?> essence) {
@@ -206,7 +233,10 @@ final class LiveData implements AutoCloseable {
     @Override
     public void close() {
         streams.close();
-        thread.execute(() -> listener.close());
+        thread.execute(() -> {
+            listener.close();
+            watch.close();
+        });
         thread.shutdown();
     }
 }

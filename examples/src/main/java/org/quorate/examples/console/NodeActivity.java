@@ -12,6 +12,8 @@ import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
+import org.quorate.QuorumDeviceStatus;
+import org.quorate.QuorumDeviceStatus.Vote;
 import org.quorate.View;
 import org.quorate.examples.agent.Failures;
 
@@ -22,6 +24,7 @@ final class NodeActivity implements ClusterListener {
     private final Map<NodeId, String> names = new HashMap<>();
     private final Map<NodeId, BitSet> troubledLinks = new HashMap<>();
     private @Nullable Boolean wasQuorate;
+    private @Nullable Vote vote;
 
     NodeActivity(ActivityLog log, Runnable changed) {
         this.log = log;
@@ -51,8 +54,20 @@ final class NodeActivity implements ClusterListener {
             if (quorum.isQuorate()) log.add("quorum", Severity.GOOD, "", "The cluster is quorate", reason);
             else log.add("quorum", Severity.FAULT, "", "Quorum is lost", reason);
         }
+        quorum.device().ifPresent(this::logVote);
+        if (quorum.device().isEmpty()) vote = null;
         wasQuorate = quorum.isQuorate();
         changed.run();
+    }
+
+    /** The arbiter decides anew for each membership, so a pending vote is no event. */
+    private void logVote(QuorumDeviceStatus device) {
+        if (device.vote() == Vote.PENDING || device.vote() == vote) return;
+        boolean isPresentState = wasQuorate == null;
+        vote = device.vote();
+        if (isPresentState) return;
+        if (vote == Vote.GRANTED) log.add("quorum", Severity.GOOD, "", "The arbiter gives its vote", device.message());
+        else log.add("quorum", Severity.WARN, "", "The arbiter gives no vote", device.message());
     }
 
     @Override

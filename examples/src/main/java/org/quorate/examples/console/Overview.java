@@ -1,5 +1,7 @@
 package org.quorate.examples.console;
 
+import static org.quorate.examples.console.WorkNotes.note;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +15,8 @@ import org.quorate.Quorum;
 import org.quorate.QuorumExplanation;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.NodeReport;
+import org.quorate.examples.status.StoreHealth;
 import org.quorate.spi.QuorumState;
 
 /** Says whether the cluster may act, who is missing, and why. The decision itself is the quorum provider's. */
@@ -20,18 +24,24 @@ final class Overview {
     /** How long a node that has just started is said to look for the others, instead of lacking quorum. */
     private static final Duration LOOKING = Duration.ofSeconds(15);
 
+    private final NodeReport report;
     private final ClusterStatus status;
     private final Quorum quorum;
     private final QuorumExplanation explanation;
 
-    Overview(ClusterStatus status) {
-        this.status = status;
+    Overview(NodeReport report) {
+        this.report = report;
+        this.status = report.cluster();
         this.quorum = status.quorum();
         this.explanation = quorum.explanation();
     }
 
-    static String band(ClusterStatus status) {
-        if (status.quorum().isQuorate()) return "quorate";
+    static String band(NodeReport report) {
+        ClusterStatus status = report.cluster();
+        if (status.quorum().isQuorate()) {
+            if (!WorkNotes.isStoreDown(report)) return "quorate";
+            return report.store().state() == StoreHealth.State.NO_DATA ? "no-data" : "read-only";
+        }
         boolean hasLostNobody = status.quorum().explanation().missing().stream()
                 .allMatch(each -> each.since().isEmpty());
         boolean hasJustStarted = !status.peers().isEmpty()
@@ -41,7 +51,7 @@ final class Overview {
 
     JsonObject json() {
         return new JsonObject()
-                .put("band", band(status))
+                .put("band", band(report))
                 .put("summary", summary())
                 .put("outlook", outlook())
                 .put(
@@ -52,7 +62,7 @@ final class Overview {
                                 && mayFail() == 0)
                 .put("seats", seats())
                 .put("notes", notes())
-                .put("remedies", quorum.isQuorate() ? List.of() : remedies());
+                .put("remedies", remedies());
     }
 
     private boolean hasVotes() {
@@ -67,6 +77,8 @@ final class Overview {
 
     private String outlook() {
         if (!quorum.isQuorate()) return "Nothing can be changed without quorum, so that two halves never act at once.";
+        if (WorkNotes.isStoreDown(report))
+            return "In spite of quorum, nothing can be written, no lock is granted and no service starts.";
         if (status.config().nodes().size() == 1) return "No other nodes yet.";
         if (!hasVotes()) return "";
         int nodes = mayFail();
@@ -111,6 +123,7 @@ final class Overview {
     private List<JsonObject> notes() {
         List<JsonObject> notes = new ArrayList<>();
         for (MissingNode each : explanation.missing()) notes.add(missing(each));
+        notes.addAll(WorkNotes.notes(report));
         for (LinkStatus link : status.links())
             if (link.diagnosis().kind().isTrouble())
                 status.view().member(link.peer()).ifPresent(peer -> notes.add(troubled(link, peer)));
@@ -134,12 +147,13 @@ final class Overview {
                 .filter(link -> link.peer().equals(node.id()))
                 .toList();
         if (links.stream().anyMatch(LinkStatus::isUp)) return "a link to it is up, but it is not in the ring";
+        if (status.exits().containsKey(node.id())) return "its process has exited: its host reported a closed port";
         return links.stream()
                 .filter(link ->
                         link.diagnosis().kind().isTrouble() && link.diagnosis().kind() != LinkDiagnosis.Kind.SILENT)
                 .map(link -> "link " + link.link() + ": " + link.diagnosis().message())
                 .findFirst()
-                .orElse("it answers on no link: it has stopped, or is cut off");
+                .orElse("it answers on no link: its host is off, or it is cut off or hangs and may still run");
     }
 
     private JsonObject troubled(LinkStatus link, Member peer) {
@@ -151,10 +165,24 @@ final class Overview {
                 .put("link", link.link());
     }
 
-    /** Returns the ways back to quorum, the dangerous one last. */
     private List<JsonObject> remedies() {
+        if (quorum.isQuorate()) return WorkNotes.isStoreDown(report) ? WorkNotes.remedies(report.store()) : List.of();
+        List<JsonObject> steps = waysToQuorum();
+        if (report.store().lacksMajority())
+            steps.add(note(
+                    Severity.WARN,
+                    "If their data is lost for good, then let the store continue without them",
+                    "quorum alone leaves the store read-only; this page offers the step once there is quorum"));
+        return steps;
+    }
+
+    /** Returns the ways back to quorum, the dangerous one last. */
+    private List<JsonObject> waysToQuorum() {
         List<JsonObject> steps = new ArrayList<>();
-        String names = quorum.missing().stream().map(Member::name).collect(Collectors.joining(", "));
+        List<Member> silent = quorum.missing().stream()
+                .filter(each -> !status.exits().containsKey(each.id()))
+                .toList();
+        String names = silent.stream().map(Member::name).collect(Collectors.joining(", "));
         int absent =
                 votes(quorum.missing()) + (isDeviceVoting() ? 0 : quorum.state().deviceVotes());
         if (hasVotes() && !names.isEmpty() && absent >= quorum.requiredVotes())
@@ -179,13 +207,6 @@ final class Overview {
                             danger)
                     .put("action", "expected"));
         return steps;
-    }
-
-    private static JsonObject note(Severity severity, String title, String detail) {
-        return new JsonObject()
-                .put("severity", severity.word())
-                .put("title", title)
-                .put("detail", detail);
     }
 
     static String describe(LinkStatus link, String peer) {

@@ -5,6 +5,7 @@ import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,7 @@ import org.quorate.examples.json.JsonObject;
 
 /** Turns the report of a dry run into what the dialog of a change shows. */
 final class Preview {
-    private static final Pattern VERSION = Pattern.compile("(?m)^\\s*config_version\\s*:\\s*(\\d+)");
+    private static final Pattern VERSION = Pattern.compile("(?m)^\\s*config_version\\s*:\\s*(\\d{1,18})");
     private static final Pattern KEY = Pattern.compile("(?m)^([ \\t]*key\\s*:).*");
     private static final int CONTEXT_LINES = 2;
 
@@ -23,13 +24,18 @@ final class Preview {
     static JsonObject of(JsonObject report, String command, JsonObject fields, ClusterStatus status) {
         String before = withoutKey(report.text("before").orElse(""));
         String after = withoutKey(report.text("after").orElse(""));
-        Matcher version = VERSION.matcher(before);
         return report.without("text", "before", "objections")
                 .put("after", after)
-                .put("configVersion", version.find() ? Long.parseLong(version.group(1)) : status.configVersion())
+                .put("configVersion", version(before).orElse(status.configVersion()))
                 .put("difference", after.isEmpty() ? List.of() : difference(before, after))
                 .put("problems", report.objects("objections"))
                 .putText("votes", votes(command, fields, status));
+    }
+
+    /** Returns the version in the text of a corosync.conf. */
+    static OptionalLong version(String conf) {
+        Matcher version = VERSION.matcher(conf);
+        return version.find() ? OptionalLong.of(Long.parseLong(version.group(1))) : OptionalLong.empty();
     }
 
     private static String withoutKey(String conf) {

@@ -68,6 +68,7 @@ final class Routes {
         operation("POST /config/reloads", "reload", "Reload the configuration");
         action("PUT /quorum/expected-votes", "expected", "Set the expected votes to {votes}");
         action("DELETE /quorum/waiting", "cancel-wait", "Stop waiting for all nodes");
+        action("POST /store/continuations", "store continue", "Let the store continue without the missing replicas");
     }
 
     private void services() {

@@ -58,15 +58,31 @@ final class ThisHost {
         } catch (SocketException failed) {
             throw new UncheckedIOException(failed);
         }
-        found.sort(Comparator.comparing((JsonObject each) -> each.isTrue("loopback"))
-                .thenComparing(each -> each.isTrue("ipv6")));
+        found.sort(order(addressOfName()));
         return found;
+    }
+
+    /** Puts {@code preferred} first, unless it is on loopback, and the others in the order of their interfaces. */
+    static Comparator<JsonObject> order(String preferred) {
+        return Comparator.comparing((JsonObject each) -> each.isTrue("loopback"))
+                .thenComparing(each -> !each.text("address").orElseThrow().equals(preferred))
+                .thenComparing(each -> each.isTrue("ipv6"))
+                .thenComparingLong(each -> each.number("index").orElseThrow());
+    }
+
+    private static String addressOfName() {
+        try {
+            return InetAddress.getLocalHost().getHostAddress();
+        } catch (UnknownHostException unresolved) {
+            return "";
+        }
     }
 
     private static JsonObject json(NetworkInterface device, InterfaceAddress own, Collection<String> peers) {
         return new JsonObject()
                 .put("address", own.getAddress().getHostAddress().replaceFirst("%.*", ""))
                 .put("interface", device.getName())
+                .put("index", device.getIndex())
                 .put("loopback", own.getAddress().isLoopbackAddress())
                 .put("ipv6", own.getAddress() instanceof Inet6Address)
                 .put(

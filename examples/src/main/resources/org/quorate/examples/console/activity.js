@@ -6,7 +6,7 @@ import { button, empty, field, icon, ICONS, panel } from './parts.js';
 import { set, state } from './state.js';
 
 const ALL = '(all)';
-const KINDS = [ALL, 'node', 'link', 'quorum', 'change', 'pause', 'agent'];
+const KINDS = [ALL, 'node', 'link', 'quorum', 'store', 'service', 'change', 'pause', 'agent'];
 
 const filter = { node: ALL, kind: ALL };
 

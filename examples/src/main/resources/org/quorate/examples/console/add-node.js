@@ -15,24 +15,29 @@ export function addNode() {
     model.token = (await api('POST /join-tokens', { seconds: TOKEN_SECONDS })).token;
   });
   openDialog('Add a node', (close) => html`<div class="body">
-      <p>Open the console of the new machine and paste this under “Join a cluster”.</p>
+      <p>
+        Open the console of the new machine and paste both under “Join a cluster”. Its SSH tunnel needs another local
+        port than this one, such as <code>ssh -L 5481:127.0.0.1:5480</code>; put that port into its link, too.
+      </p>
       ${when(model.token, () => invitation(model))} ${problemNotes(model.problem)}
     </div>
     <footer><span role="status">${model.copied}</span>${button('Close', close)}</footer>`);
 }
 
 function invitation(model) {
-  const copy = (what) => () =>
-    navigator.clipboard.writeText(model[what]).then(
+  const copy = (what, text = model[what]) => () =>
+    navigator.clipboard.writeText(text).then(
       () => set(model, { copied: `Copied the ${what}.` }),
       () => set(model, { copied: `The browser refuses to copy. Select the ${what} and copy it yourself.` }),
     );
   const seconds = (model.expiresAt - Date.now()) / 1000;
-  return html`<div class="field">
+  const both = copy('information and the token', `${model.information}\nToken: ${model.token}`);
+  return html`<div class="actions">${button('Copy both', both, 'button')}</div>
+    <div class="field">
       <b>Join information</b>
       <div class="copy">
         <textarea readonly rows="3" aria-label="Join information" .value=${model.information}></textarea>
-        ${button('Copy information', copy('information'), 'button')}
+        ${button('Copy information', copy('information'))}
       </div>
       <small>Holds no secret: name, address, links and the fingerprint of this node.</small>
     </div>

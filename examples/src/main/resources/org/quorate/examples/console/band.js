@@ -13,6 +13,8 @@ const HEADLINES = {
   anonymous: { title: 'Not logged in' },
   starting: { title: 'The node is starting' },
   quorate: { title: 'Quorate', shape: 'check' },
+  'read-only': { title: 'The store is read-only', shape: 'stop' },
+  'no-data': { title: 'The store has no data yet', shape: 'stop' },
   'no-quorum': { title: 'No quorum', shape: 'stop' },
   looking: { title: 'Looking for the other nodes', shape: 'busy' },
   standalone: { title: 'In no cluster yet' },

@@ -14,10 +14,10 @@ const hasCode = (problem, codes) => problem && [problem, ...problem.problems].so
  * Opens the preview of a change.
  *
  * `confirm` are words that must be typed. `force` labels a button that forces the change if it is refused. `link` is a
- * link whose troubles matter for the decision.
+ * link whose troubles matter for the decision. `back` returns to the fields.
  */
-export function previewChange({ title, request, body = {}, confirm, force, link }) {
-  const change = { request, body: { ...body, prepared: [] }, confirm, force, link };
+export function previewChange({ title, request, body = {}, confirm, force, link, back }) {
+  const change = { request, body: { ...body, prepared: [] }, confirm, force, link, back };
   dryRun(change);
   openDialog(title, (close) => view(change, close));
 }
@@ -43,6 +43,10 @@ function view(change, close) {
   const isReady = !change.id && change.preview?.problems.length === 0;
   const isRefused = !change.id && !change.busy && !isReady;
   const mayForce = isRefused && change.force && !change.body.force;
+  const goBack = () => {
+    close();
+    change.back();
+  };
   return html`<form @submit=${submitting((values) => apply(change, values))}>
     <div class="body">
       ${change.id ? outcome(operation(change.id)) : preview(change)}
@@ -50,6 +54,7 @@ function view(change, close) {
     </div>
     <footer>
       <span>${when(isReady, agreement)}</span> ${button(change.id ? 'Close' : 'Cancel', close)}
+      ${when(change.back && !change.id, () => button('Back', goBack))}
       ${when(isRefused, () => button('Check again', () => dryRun(change)))}
       ${when(mayForce, () => button(change.force, () => dryRun(change, { force: true })))}
       ${when(isReady, () => submitButton(`Change on ${count(nodes().length, 'node')}`))}

@@ -42,16 +42,32 @@ function settings(config) {
   const timer = (what, setting, value) =>
     editable(`${value} ms`, what, () => edits.editTimer(`Change ${what}`, setting, value));
   const values = facts({
-    'Token timeout': timer('the token timeout', 'token', config.tokenMillis),
+    'Base token timeout': timer('the token timeout', 'token', config.tokenMillis),
     'For each node beyond two': timer('the token coefficient', 'coefficient', config.coefficientMillis),
+    'Token timeout in effect': `${config.effectiveTokenMillis} ms`,
     Encryption: editable(`${config.cipher}, ${config.hash}`, 'the encryption', () => edits.editCrypto(config)),
     'Two-node mode': editable(config.twoNode ? 'on' : 'off', 'two-node mode', () => edits.setTwoNode(!config.twoNode)),
+    'Quorum device': quorumDevice(config),
   });
   return panel('Settings', html`${values}
     <div class="actions inside">
       ${changeButton('Replace the key', edits.rotateKey)}
       ${changeButton('Reload', edits.reload, { needsQuorum: false })}
     </div>`);
+}
+
+function quorumDevice({ nodes }) {
+  const { device } = state.status;
+  if (device) {
+    return html`${device.address}, ${device.algorithm}
+      <small class="sub">${sentence(device.reason)} <code>quorate qdevice remove</code> removes it.</small>`;
+  }
+  const benefit = nodes.length === 2 ? ', so that either node may fail' : ' that breaks ties';
+  return html`none<small class="sub">
+    An arbiter on another machine adds a vote${benefit}.
+    Start it there with <code>quorate qnetd</code>, create a token with <code>quorate qnetd token</code>, and run
+    <code>quorate qdevice setup HOST --token TOKEN</code> here.
+  </small>`;
 }
 
 function file() {

@@ -23,6 +23,10 @@ export function openDialog(title, view, { onClose, look = '' } = {}) {
   return close;
 }
 
+export function tell(title, text) {
+  openDialog(title, (close) => html`<div class="body"><p>${text}</p></div><footer>${button('Close', close)}</footer>`);
+}
+
 /** A field for words that confirm a dangerous change; see checkConfirmation. */
 export const confirmation = (words) => when(words, () => field({ name: 'typed', label: `Type “${words}” to confirm` }));
 

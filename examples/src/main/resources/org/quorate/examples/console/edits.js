@@ -2,7 +2,7 @@
 import { api, route } from './api.js';
 import { previewChange } from './change.js';
 import { ask } from './dialog.js';
-import { nodes, state } from './state.js';
+import { lacksReplicas, nodes, state } from './state.js';
 
 const IGNORE_PROBES = 'Ignore failed probes';
 const BOTH_HALVES = 'If the missing nodes run somewhere, both halves act and data may be lost.';
@@ -10,7 +10,8 @@ const BOTH_HALVES = 'If the missing nodes run somewhere, both halves act and dat
 function edit(title, fields, toChange) {
   ask({ title, fields, verb: 'Preview' }, (values, close) => {
     close();
-    previewChange({ title, ...toChange(values) });
+    const back = () => edit(title, fields.map((field) => ({ ...field, value: values[field.name] })), toChange);
+    previewChange({ title, back, ...toChange(values) });
   });
 }
 
@@ -69,9 +70,27 @@ export const setTwoNode = (on) =>
 
 export function removeNode({ name, nodeId }) {
   const change = { title: `Remove ${name} for good`, confirm: name };
+  const remove = () => previewChange({ ...change, request: route`DELETE /nodes/${name}`, force: 'Remove with force' });
   if (nodeId === state.status.nodeId) previewChange({ ...change, request: 'POST /cluster/leave' });
   else if (nodes().length === 2 && state.status.missing.length) removeDeadPartner(name, change.title);
-  else previewChange({ ...change, request: route`DELETE /nodes/${name}`, force: 'Remove with force' });
+  else if (lacksReplicas()) continueStore(`${name} can only be removed from a writable store. `, remove);
+  else remove();
+}
+
+/** `preface` says why this step comes before `next`. */
+export function continueStore(preface = '', next = () => {}) {
+  const { store, members } = state.status;
+  const others = ` This node has version ${store.version}: choose the remaining node with the highest one, and then run
+    “quorate store reset” on the others.`;
+  const text = `${preface}The store continues with the replica of this node. Changes that only the missing replicas had
+    are lost, and a node that returns with its disk needs “quorate store reset”.${members.length > 1 ? others : ''}
+    ${BOTH_HALVES}`;
+  const question = { title: 'Let the store continue alone', text, confirm: 'their data is lost' };
+  ask({ ...question, verb: 'Continue the store' }, async (values, close) => {
+    await api('POST /store/continuations');
+    close();
+    next();
+  });
 }
 
 /** A preview needs the store, which may be read-only until the other one of two nodes is removed. */
@@ -87,13 +106,18 @@ export function reload() {
   ask({ title: 'Reload the configuration', text, verb: 'Reload on all nodes' }, () => api('POST /config/reloads'));
 }
 
+function lastResort() {
+  const store = ' The store stays read-only until they return or you let it continue, which the overview offers next.';
+  return BOTH_HALVES + (lacksReplicas() ? store : '');
+}
+
 export function lowerExpectedVotes() {
   const votes = state.status.quorum.totalVotes;
-  const question = { title: `Lower the expected votes to ${votes}`, text: BOTH_HALVES, confirm: 'they are off' };
+  const question = { title: `Lower the expected votes to ${votes}`, text: lastResort(), confirm: 'they are off' };
   ask({ ...question, verb: 'Lower expected votes' }, () => api('PUT /quorum/expected-votes', { votes }));
 }
 
 export function cancelWait() {
-  const question = { title: 'Stop waiting for all nodes', text: BOTH_HALVES, confirm: 'they are off' };
+  const question = { title: 'Stop waiting for all nodes', text: lastResort(), confirm: 'they are off' };
   ask({ ...question, verb: 'Stop waiting' }, () => api('DELETE /quorum/waiting'));
 }

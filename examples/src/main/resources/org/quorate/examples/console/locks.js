@@ -1,11 +1,15 @@
 // Locks, elections and services. A lock cannot be released by force: its holder would still believe in its lease.
 import { html } from './lit-html.js';
 import { api, load, route } from './api.js';
-import { ask } from './dialog.js';
+import { ask, tell } from './dialog.js';
 import { duration, moment } from './format.js';
-import { changeButton, empty, note, panel, problemNotes, table, when } from './parts.js';
-import { nodeName, nodes, state } from './state.js';
+import { changeButton, empty, lastKnownNote, note, panel, problemNotes, table, when } from './parts.js';
+import { isLastKnown, nodeName, nodes, state } from './state.js';
 
+const LOOKS = { FAILED: 'fault', WAITING: 'warn', FENCING: 'warn' };
+
+const prose = (text) => html`<span class="prose">${text}</span>`;
+const heading = (title) => (isLastKnown() ? `${title}: last known state` : title);
 const action = (text, subject, change) => changeButton(text, change, { look: 'text', label: `${text} ${subject}` });
 
 export function locksPage() {
@@ -16,17 +20,19 @@ export function locksPage() {
   const tools = html`<div class="actions">
     ${freezeMillis ? changeButton('End the freeze', thaw) : changeButton('Freeze', freeze)}
   </div>`;
-  return html`${when(freezeMillis, () => note('warn', `Frozen: leases last ${duration(freezeMillis / 1000)}.`))}
-    ${panel('Locks and elections', lockTable(locks.value), tools)}
-    ${panel('Services', serviceTable(services.value))}
-    ${panel('Maintenance', maintenanceTable(services.value))}`;
+  return html`${when(isLastKnown(), () => lastKnownNote(state.status.store))}
+    ${when(freezeMillis, () => note('warn', `Frozen: leases last ${duration(freezeMillis / 1000)}.`))}
+    ${panel(heading('Locks and elections'), lockTable(locks.value), tools)}
+    ${panel(heading('Services'), serviceTable(services.value))}
+    ${panel(heading('Maintenance'), maintenanceTable(services.value))}`;
 }
 
 function lockTable({ locks }) {
+  if (!locks.length && isLastKnown()) return empty('No lock is known.');
   if (!locks.length) return empty('No lock is held. Try “quorate lock” on a node.');
   const row = ({ name, nodeId, present, since, token, waiting }) => [
-    name,
-    nodeName(nodeId) + (present ? '' : ' (lost; waiting for its lease to expire)'),
+    prose(name),
+    present ? nodeName(nodeId) : html`<span class="warn">${nodeName(nodeId)} (${loss(nodeId)})</span>`,
     since ? moment(since) : 'not started',
     token,
     waiting.map(nodeName).join(', ') || 'nobody',
@@ -34,14 +40,20 @@ function lockTable({ locks }) {
   return table('Locks', ['Name', 'Holder', 'Since', 'Fencing token', 'Waiting'], locks.map(row));
 }
 
+function loss(nodeId) {
+  if (!isLastKnown()) return 'lost; waiting for its lease to expire';
+  return nodeId === state.status.nodeId ? 'its lease has expired' : 'missing';
+}
+
 function serviceTable({ services }) {
+  if (!services.length && isLastKnown()) return empty('No service is known.');
   if (!services.length) return empty('No node offers a service. Applications do that with singleton().');
-  const row = ({ name, state: phase, nodeId, message }) => [
-    name,
-    phase.toLowerCase(),
+  const row = ({ name, state: phase, nodeId, message, offeredBy }) => [
+    prose(name),
+    html`<span class=${LOOKS[phase] ?? ''}>${phase.toLowerCase()}</span>`,
     nodeId ? nodeName(nodeId) : 'none',
-    message,
-    [action('Move', name, () => move(name, nodeId)), action('Reset', name, () => reset(name))],
+    prose(message),
+    [action('Move', name, () => move(name, nodeId, offeredBy)), action('Reset', name, () => reset(name))],
   ];
   return table('Services', ['Name', 'State', 'Node', 'Details', 'Actions'], services.map(row));
 }
@@ -58,11 +70,12 @@ function maintenanceTable({ maintenance }) {
   return table('Maintenance', ['Node', 'State', 'Actions'], nodes().map(row));
 }
 
-function move(name, from) {
-  const choices = state.status.members.filter((node) => node.nodeId !== from).map((node) => node.name);
+function move(name, from, offeredBy) {
+  const choices = offeredBy.filter((nodeId) => nodeId !== from).map(nodeName);
+  if (!choices.length) return tell(`Move ${name}`, 'No other node offers this service.');
   const question = { title: `Move ${name}`, text: 'It stops before it starts on the other node.', verb: 'Move' };
   const fields = [{ name: 'node', label: 'To node', choices }];
-  ask({ ...question, fields }, (body) => api(route`POST /services/${name}/moves`, body));
+  return ask({ ...question, fields }, (body) => api(route`POST /services/${name}/moves`, body));
 }
 
 function reset(name) {

@@ -18,7 +18,9 @@ const PAGES = [
   { name: 'Store', hash: '#store', view: storePage },
   { name: 'Locks', hash: '#locks', view: locksPage },
 ];
-const TAB_ICONS = { quorate: 'good', 'no-quorum': 'bad', removed: 'bad', stopped: 'bad' };
+const TAB_ICONS = {
+  quorate: 'good', 'read-only': 'bad', 'no-data': 'bad', 'no-quorum': 'bad', removed: 'bad', stopped: 'bad',
+};
 const ANNOUNCE_MILLIS = 5000;
 
 const element = (id) => document.getElementById(id);

@@ -3,7 +3,7 @@ import { html } from './lit-html.js';
 import { load } from './api.js';
 import { openDialog } from './dialog.js';
 import { editAddress, editVotes, removeNode } from './edits.js';
-import { count, duration, millis, percent, sentence } from './format.js';
+import { count, duration, millis, moment, percent, sentence } from './format.js';
 import { button, changeButton, facts, when } from './parts.js';
 import { nodeName, nodes, state } from './state.js';
 
@@ -19,6 +19,8 @@ export function showNode(id) {
 function details(node, close) {
   const { links, members, nodeId: self } = load('GET /cluster', state.heardAt).value ?? state.status;
   const member = members.find((each) => each.nodeId === node.nodeId);
+  const isSelf = node.nodeId === self;
+  const gone = state.status.missing.find((each) => each.nodeId === node.nodeId);
   const software = member && { Software: member.version ? `Quorate ${member.version}` : 'an older Quorate or Corosync' };
   const action = (text, edit, options) => {
     const replaceSheet = () => {
@@ -33,12 +35,19 @@ function details(node, close) {
     return html`<h3>Link ${number}: ${action(address, () => editAddress(node, number), options)}</h3>
       ${when(link, () => linkFacts(link))}`;
   };
-  return html`${facts({ ...member?.attributes, 'Node id': node.nodeId, Votes: node.votes, ...software })}
+  const own = { 'Node id': node.nodeId, Votes: node.votes, ...software, ...cause(gone) };
+  return html`${facts({ ...member?.attributes, ...own })}
     <div class="actions">
       ${action('Change votes', editVotes)}
-      ${action(node.nodeId === self ? 'Leave the cluster' : 'Remove from the cluster', removeNode)}
+      ${action(isSelf ? 'Leave the cluster' : 'Remove from the cluster', removeNode, { needsStore: isSelf })}
     </div>
     ${Object.entries(node.addresses).map(section)}`;
+}
+
+function cause(missing) {
+  if (!missing) return {};
+  const unknown = 'cause unknown: it may be off, or cut off and still running';
+  return { Missing: missing.exitedAt ? `its process exited at ${moment(missing.exitedAt)}` : unknown };
 }
 
 const linkFacts = (link) =>

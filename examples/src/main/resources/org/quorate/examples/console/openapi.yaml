@@ -304,6 +304,11 @@ paths:
       summary: quorate store status
       tags: [viewer]
       responses: {"200": *answer, default: *problem}
+  /store/continuations:
+    post:
+      summary: quorate store continue; loses the changes that only the missing replicas had
+      tags: [admin]
+      responses: {"200": *answer, default: *problem}
   /store/directories/{path}:
     get:
       summary: Lists up to 1000 entries; the root has the empty path

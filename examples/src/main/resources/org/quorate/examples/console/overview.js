@@ -1,7 +1,7 @@
 // The first page: what needs attention, the nodes, and what has happened.
 import { html } from './lit-html.js';
 import { eventList } from './activity.js';
-import { cancelWait, lowerExpectedVotes } from './edits.js';
+import { cancelWait, continueStore, lowerExpectedVotes } from './edits.js';
 import { moment, sentence } from './format.js';
 import { showNode } from './node-details.js';
 import { nodesPanel } from './nodes.js';
@@ -11,20 +11,28 @@ import { state } from './state.js';
 const LAST_RESORTS = {
   expected: ['Lower expected votes…', lowerExpectedVotes],
   'cancel-wait': ['Stop waiting…', cancelWait],
+  continue: ['Continue the store…', () => continueStore()],
+};
+const STORE_STATES = { WRITABLE: 'writable', READ_ONLY: 'read-only', NO_DATA: 'no data yet', ABSENT: 'none' };
+const ADVICE = {
+  'no-quorum': 'How to get quorum back',
+  'read-only': 'How to make the store writable',
+  'no-data': 'How to get the store',
 };
 
 export function overviewPage() {
   const { band, notes, remedies } = state.status.overview;
-  const advice = () => panel('How to get quorum back', html`<div class="why"><ol>${remedies.map(remedy)}</ol></div>`);
+  const advice = () => panel(ADVICE[band], html`<div class="why"><ol>${remedies.map(remedy)}</ol></div>`);
   const activity = html`${eventList(state.activity.events)}<footer><a href="#activity">All activity</a></footer>`;
-  return html`${when(band === 'no-quorum', advice)}
+  return html`${when(ADVICE[band], advice)}
     ${when(notes.length && band !== 'looking', () => html`<div class="notes">${notes.map(attention)}</div>`)}
     ${nodesPanel()}
     <div class="columns">${panel('Activity', activity)} ${panel('Cluster', clusterFacts())}</div>`;
 }
 
-function attention({ severity, title, since, detail, nodeId }) {
+function attention({ severity, title, since, detail, nodeId, page }) {
   const text = html`<b>${title}${since ? ` since ${moment(since)}` : ''}.</b> ${sentence(detail)}`;
+  if (page) return note(severity, text, html`<a class="text" href="#${page}">Details</a>`);
   return note(severity, text, when(nodeId, () => button('Details', () => showNode(nodeId), 'text')));
 }
 
@@ -34,11 +42,12 @@ function remedy({ title, detail, action }) {
 }
 
 function clusterFacts() {
-  const { cluster, config, ringId } = state.status;
+  const { cluster, config, ringId, store } = state.status;
   return facts({
     Configuration: `version ${cluster.configVersion}`,
     Encryption: `${config.cipher}, ${config.hash}`,
     Ring: ringId,
-    'Token timeout': `${config.effectiveTokenMillis} ms`,
+    Store: STORE_STATES[store.state],
+    'Token timeout in effect': `${config.effectiveTokenMillis} ms`,
   });
 }

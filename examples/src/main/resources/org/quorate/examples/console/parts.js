@@ -1,7 +1,7 @@
 // Small templates that several pages use.
 import { html, nothing } from './lit-html.js';
-import { capital, duration, sentence } from './format.js';
-import { isAdmin, isStale, secondsSince, state } from './state.js';
+import { capital, duration, moment, sentence } from './format.js';
+import { isAdmin, isStale, lacksReplicas, secondsSince, state } from './state.js';
 
 export const ICONS = { info: 'flag', good: 'here', warn: 'warn', fault: 'cross' };
 
@@ -37,6 +37,14 @@ export function table(label, heads, rows) {
 export const note = (severity, content, action = nothing) =>
   html`<div class="note ${severity}">${icon(ICONS[severity])}<span>${content}</span>${action}</div>`;
 
+/** Says that a page shows what the store had when it was last writable. */
+export function lastKnownNote({ state: kind, readOnlySince, message, remedy }) {
+  const age = readOnlySince ? `of ${moment(readOnlySince)}` : 'from before this node started';
+  const title = kind === 'READ_ONLY' ? `This is the last known state, ${age}.` : 'This node has no data of the store.';
+  if (kind === 'ABSENT') return note('info', html`<b>The cluster has no store.</b> ${sentence(remedy)}`);
+  return note('fault', html`<b>${title}</b> ${message}`, html`<a class="text" href="#overview">What to do</a>`);
+}
+
 export const warningNotes = (warnings = []) => warnings.map((warning) => note('warn', sentence(warning)));
 
 export function problemNotes(problem) {
@@ -51,8 +59,10 @@ export const button = (text, action, look = 'button quiet', label = nothing) =>
 /** A button that changes something. Viewers see `otherwise`. If it cannot work, it is disabled and says why. */
 export function changeButton(text, action, options = {}) {
   const { look = 'button quiet', label = nothing, needsQuorum = true, otherwise = nothing } = options;
+  const { needsStore = needsQuorum } = options;
   if (!isAdmin()) return otherwise;
-  let obstacle = needsQuorum && !state.status.quorate ? 'Nothing can be changed without quorum' : '';
+  let obstacle = needsStore && lacksReplicas() ? 'The store is read-only; the overview says what to do' : '';
+  if (needsQuorum && !state.status.quorate) obstacle = 'Nothing can be changed without quorum';
   if (isStale()) obstacle = 'The node does not answer';
   return html`<button type="button" class=${look} aria-label=${label} title=${obstacle || nothing}
     ?disabled=${obstacle} @click=${action}>${text}</button>`;
@@ -60,13 +70,13 @@ export function changeButton(text, action, options = {}) {
 
 export const submitButton = (text) => html`<button class="button" ?disabled=${isStale()}>${text}</button>`;
 
-/** A labelled input, or a select if it has `choices`. The browser keeps what is typed. */
+/** A labelled input, a select if it has `choices`, or a text area for the type `lines`. It keeps what is typed. */
 export function field({ name, label, value = '', type = 'text', hint, choices, list = nothing, optional = false }) {
   const option = (choice) => html`<option ?selected=${choice === value}>${choice}</option>`;
-  const control = choices
-    ? html`<select name=${name}>${choices.map(option)}</select>`
-    : html`<input name=${name} type=${type} value=${value} list=${list} ?required=${!optional}
-        autocomplete="off" spellcheck="false">`;
+  let control = html`<input name=${name} type=${type} value=${value} list=${list} ?required=${!optional}
+    autocomplete="off" spellcheck="false">`;
+  if (choices) control = html`<select name=${name}>${choices.map(option)}</select>`;
+  if (type === 'lines') control = html`<textarea name=${name} rows="6" spellcheck="false"></textarea>`;
   return html`<label class="field"><b>${label}</b>${control}${when(hint, () => html`<small>${hint}</small>`)}</label>`;
 }
 

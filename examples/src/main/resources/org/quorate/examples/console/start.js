@@ -2,14 +2,14 @@
 import { html } from './lit-html.js';
 import { api, attempt, load } from './api.js';
 import { button, empty, field, found, outcome, problemNotes, submitButton, submitting, when } from './parts.js';
-import { isAdmin, isMember, onUpdate, operation, set, state } from './state.js';
+import { isAdmin, isMember, onUpdate, operation, set, state, update } from './state.js';
 
 const MAX_LINKS = 8;
 
 const create = { links: 1 };
 const join = { links: 1, info: null, isManual: false };
 
-const forgetJoin = () => Object.assign(join, { info: null, isManual: false, id: null, problem: null });
+const forgetJoin = () => Object.assign(join, { info: null, token: '', isManual: false, id: null, problem: null });
 const ownAddresses = () => load('GET /addresses').value?.addresses ?? [];
 const wasRemoved = () => state.status.overview.band === 'removed';
 
@@ -50,12 +50,14 @@ function pasteForm() {
     <b>Join information</b>
     <textarea name="text" rows="3" required aria-label="Join information" placeholder="Paste it here"></textarea>
     <small>
-      From a node of the cluster: “Add a node”, then “Copy information”.
+      From a node of the cluster: “Add a node”, then “Copy both”.
       ${button('Type it in instead', () => set(join, { isManual: true, problem: null }), 'text')}
     </small>
   </div>`;
   return form(join, 'Join a cluster', fields, submitButton('Continue'), async (values) => {
-    join.info = await api('POST /join-info/inspect', values);
+    const [text, token = ''] = values.text.split(/\sToken:/);
+    join.info = await api('POST /join-info/inspect', { text: text.trim() });
+    join.token = token.trim();
     requestAnimationFrame(() => document.querySelector('[name=secret]')?.focus());
   });
 }
@@ -67,7 +69,7 @@ function joinForm() {
     ${info ? member(info) : memberFields()}
     <div class="pair">
       ${field({ name: 'kind', label: 'Join with', choices: ['token', 'password'] })}
-      ${field({ name: 'secret', label: 'Token or password', type: 'password' })}
+      ${field({ name: 'secret', label: 'Token or password', type: 'password', value: join.token })}
     </div>
     ${info ? info.links.map(matchingLink) : freeLinks(join)} ${nodeFields()}
     ${when(mayForce, () => html`<label>
@@ -99,7 +101,13 @@ function matchingLink({ link, address }) {
 }
 
 function freeLinks(model) {
-  const proposal = (link) => linkField(link, { value: ownAddresses()[link]?.address });
+  const proposal = (link) => {
+    const value = ownAddresses()[link]?.address;
+    const shown = document.querySelector(`[name=link${link}]`)?.value.trim() || value;
+    const own = ownAddresses().find((each) => each.address === shown);
+    const hint = own && `On the interface ${own.interface}.`;
+    return html`<div @input=${update}>${linkField(link, { value, hint })}</div>`;
+  };
   const resize = (text, by) => button(text, () => set(model, { links: model.links + by }), 'text');
   return html`${[...Array(model.links).keys()].map(proposal)}
     <small class="sub">

@@ -44,6 +44,10 @@ export function set(model, fields) {
 export const isStale = () => state.lost || Date.now() - state.heardAt > STALE_MILLIS;
 export const isAdmin = () => state.session.role === 'admin';
 export const isMember = () => state.status?.state === 'MEMBER';
+export const lacksReplicas = () => state.status.store?.lacksMajority && state.status.overview.band !== 'quorate';
+/** Whether the store has been out of order for longer than a change of the membership takes. */
+export const isLastKnown = () =>
+  state.status.store.state === 'ABSENT' || (!state.status.store.writable && state.status.overview.band !== 'quorate');
 export const nodes = () => state.status?.config?.nodes ?? [];
 export const nodeName = (id) => nodes().find((node) => node.nodeId === id)?.name ?? `node ${id}`;
 export const operation = (id) => state.operations.operations.find((each) => each.id === id);

@@ -3,8 +3,8 @@ import { html } from './lit-html.js';
 import { api, attempt, load, route } from './api.js';
 import { ask } from './dialog.js';
 import { count, moment, sentence } from './format.js';
-import { button, changeButton, empty, note, panel, problemNotes, when } from './parts.js';
-import { isAdmin, nodeName, set, state } from './state.js';
+import { button, changeButton, empty, lastKnownNote, note, panel, problemNotes, when } from './parts.js';
+import { isAdmin, isLastKnown, nodeName, set, state, update } from './state.js';
 
 const MAX_EDITED_BYTES = 60000;
 
@@ -14,21 +14,37 @@ const model = { open: new Set(), path: null, draft: null };
 const read = (request) => load(request, state.sample?.storeVersion);
 const select = (path) => set(model, { path, draft: null, problem: null });
 
+const isUnsaved = () => model.draft && model.draft.text !== model.draft.entry.text;
+
+addEventListener('beforeunload', (event) => isUnsaved() && event.preventDefault());
+
+/** Runs `action`, which selects another entry; asks first if that drops what was typed. */
+function leaving(action) {
+  if (!isUnsaved()) return action();
+  const question = { title: 'Discard your edit?', text: `What you typed in ${model.path} is not saved.` };
+  return ask({ ...question, verb: 'Discard' }, () => {
+    select(model.path);
+    action();
+  });
+}
+
 export function storePage() {
   const status = load('GET /store', state.heardAt).value;
   const tools = html`<span class="sub">${when(status, () => `version ${status.version}`)}</span>
-    <div class="actions">${changeButton('New value', create)}</div>`;
-  return html`${when(status && !status.writable, () => note('fault', sentence(status.message)))}
+    <div class="actions">${changeButton('New value', () => leaving(create))}</div>`;
+  return html`${when(isLastKnown(), () => lastKnownNote(state.status.store))}
     <div class="two">
       ${panel('Store', html`<div class="tree inside">${directory('')}</div>`, tools)}
       ${panel(model.path ?? 'Value', model.path ? selected() : empty('Choose a value in the tree.'))}
     </div>`;
 }
 
+const nothingIn = () => (isLastKnown() ? 'No values are known.' : 'No values yet.');
+
 function directory(path) {
   const { value } = read(route`GET /store/directories/${path}`);
   return when(value, () => html`<ul>
-    ${value.entries.map(branch)} ${when(!value.entries.length, () => html`<li class="sub">No values yet.</li>`)}
+    ${value.entries.map(branch)} ${when(!value.entries.length, () => html`<li class="sub">${nothingIn()}</li>`)}
     ${when(value.omitted, () => html`<li class="sub">${value.omitted} more; the command line lists them all.</li>`)}
   </ul>`);
 }
@@ -36,12 +52,14 @@ function directory(path) {
 function branch({ path, directory: isDirectory }) {
   const name = path.split('/').at(-1);
   if (!isDirectory) {
-    return html`<li><button aria-current=${path === model.path} @click=${() => select(path)}>${name}</button></li>`;
+    const choose = () => path !== model.path && leaving(() => select(path));
+    return html`<li><button aria-current=${path === model.path} @click=${choose}>${name}</button></li>`;
   }
   const isOpen = model.open.has(path);
   const toggle = () => {
     if (!model.open.delete(path)) model.open.add(path);
-    select(path);
+    if (isUnsaved()) update();
+    else select(path);
   };
   return html`<li>
     <button aria-expanded=${isOpen} @click=${toggle}>${name}/</button>${when(isOpen, () => directory(path))}
@@ -99,7 +117,7 @@ function save() {
 function create() {
   const fields = [
     { name: 'path', label: 'Path', hint: 'Such as limits/orders' },
-    { name: 'text', label: 'Value', optional: true },
+    { name: 'text', label: 'Value', type: 'lines' },
   ];
   ask({ title: 'New value', fields, verb: 'Create' }, async ({ path, text }) => {
     await api(route`PUT /store/entries/${path}`, { text });

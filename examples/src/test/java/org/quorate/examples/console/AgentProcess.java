@@ -36,6 +36,24 @@ record AgentProcess(String name, String address, Path dataDir, Path log, Process
         return new AgentProcess(name, LoopbackAddress.random(), dataDir, log, process);
     }
 
+    /** Starts a {@link ServiceAgent}. */
+    static AgentProcess withServices(Path directory, String name) throws IOException {
+        Path dataDir = directory.resolve(name);
+        Path log = directory.resolve(name + ".log");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ServiceAgent.class.getName(),
+                        dataDir.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        return new AgentProcess(name, LoopbackAddress.random(), dataDir, log, process);
+    }
+
     AgentProcess awaitStart() {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(log).content().containsAnyOf("STANDALONE", "\"event\":\"view\""));

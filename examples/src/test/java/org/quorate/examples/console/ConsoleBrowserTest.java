@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
+import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.NodeConfig;
+import org.quorate.SingletonOptions;
 import org.quorate.testing.TestCluster;
 
 /** The console in a real browser. No test may leave an error or a violation of the CSP in the browser's log. */
@@ -52,13 +54,11 @@ class ConsoleBrowserTest {
                     .press("Create cluster");
             browser.sees("1 of 1 vote")
                     .press("Add a node")
-                    .press("Copy information")
-                    .sees("Copied the information");
+                    .press("Copy both")
+                    .sees("Copied the information and the token");
             String second = browser.open(pear.link());
             browser.paste("text").press("Continue").sees("by way of apple").isAccessible();
-            browser.in(first).press("Copy token").sees("Copied the token");
             browser.in(second)
-                    .paste("secret")
                     .type("link0", pear.address())
                     .type("node", "pear")
                     .press("Join orchard")
@@ -75,7 +75,11 @@ class ConsoleBrowserTest {
             pear.kill();
             browser.in(first)
                     .press("Overview")
-                    .sees("No quorum", "pear has been missing since", "How to get quorum back")
+                    .sees(
+                            "No quorum",
+                            "pear has been missing since",
+                            "Its process has exited",
+                            "How to get quorum back")
                     .isAccessible();
             browser.in(second).sees("No answer for", "This is the state of");
             assertThat(browser.text()).doesNotContain("Quorate", "Live");
@@ -90,12 +94,17 @@ class ConsoleBrowserTest {
 
     private static void changeAtOnce(String first, String second) throws IOException {
         previewTokenTimeout(first, "4000");
-        previewTokenTimeout(second, "3500");
+        previewTokenTimeout(second, "3600");
+        browser.press("Back");
+        assertThat(browser.script("return document.querySelector('[name=millis]').value"))
+                .isEqualTo("3600");
+        browser.type("millis", "3500").press("Preview").sees("+  token: 3500");
         browser.in(first).press("Change on 2 nodes").sees("Done.").press("Close");
         browser.in(second)
                 .press("Change on 2 nodes")
                 .sees("Somebody was faster", "-  token: 4000", "+  token: 3500")
                 .isAccessible();
+        browser.press("Cancel").press("Activity").sees("changed the token timeout\nmade on apple");
     }
 
     private static void previewTokenTimeout(String window, String millis) {
@@ -133,6 +142,66 @@ class ConsoleBrowserTest {
 
             browser.go(console.loginLink(Role.VIEWER)).sees("Read-only", "Nodes and links");
             assertThat(browser.text()).doesNotContain("Add a node");
+        }
+    }
+
+    @Test
+    void anUnsavedValueIsNotDroppedWithoutAQuestion() throws IOException {
+        try (TestCluster cluster = TestCluster.start(1);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            ClusterStore store = cluster.node(1).store();
+            store.put("limit", "500").join();
+            browser.open(console.loginLink(Role.ADMIN));
+            browser.press("Store").press("New value").type("path", "motd").type("text", "two\nlines");
+            browser.press("Create").sees("9 bytes");
+            assertThat(store.get("motd").orElseThrow().text()).isEqualTo("two\nlines");
+            browser.type("value", "typed")
+                    .press("limit")
+                    .sees("Discard your edit?")
+                    .press("Cancel");
+            assertThat(browser.script("return document.querySelector('[name=value]').value"))
+                    .isEqualTo("typed");
+            browser.press("limit").press("Discard").sees("3 bytes");
+        }
+    }
+
+    @Test
+    void aSurvivorSeesWhatDoesNotWorkAndFindsTheWayOut() throws Exception {
+        try (TestCluster cluster = TestCluster.start(3);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            for (ClusterManager node : cluster.nodes()) {
+                node.singleton("mailer", lease -> () -> {});
+                node.singleton("billing", SingletonOptions.DEFAULT.restarts(0), lease -> {
+                    throw new IOException("no database ".repeat(40));
+                });
+            }
+            browser.open(console.loginLink(Role.ADMIN));
+            browser.sees("Service billing has failed", "no database")
+                    .press("Locks")
+                    .sees("runs on node-");
+            assertThat(browser.script("return [...document.querySelectorAll('.scroll')]"
+                            + ".every((it) => it.scrollWidth <= it.clientWidth)"))
+                    .as("the actions are in sight")
+                    .isEqualTo(true);
+            cluster.node(1).services().move("mailer", "node-3").join();
+
+            cluster.partition(1);
+            browser.sees("This is the last known state, of", "was last on node-3")
+                    .isAccessible();
+            browser.press("Overview").press("Lower expected votes…").sees("The store stays read-only");
+            browser.type("typed", "they are off").press("Lower expected votes");
+            browser.sees("How to make the store writable", "Start or reconnect node-2, node-3")
+                    .isAccessible();
+            assertThat(browser.script("return document.querySelector('h1').textContent"))
+                    .isEqualTo("The store is read-only");
+            cluster.kill(2);
+            cluster.kill(3);
+            browser.press("Continue the store…")
+                    .type("typed", "yes")
+                    .press("Continue the store")
+                    .sees("exactly");
+            browser.type("typed", "their data is lost").press("Continue the store");
+            browser.sees("Quorate", "The store is writable");
         }
     }
 

@@ -24,6 +24,7 @@ import org.quorate.ClusterManager;
 import org.quorate.NodeConfig;
 import org.quorate.TotemConfig;
 import org.quorate.examples.LoopbackAddress;
+import org.quorate.examples.json.JsonObject;
 import org.quorate.spi.ArbiterProvider;
 import org.quorate.testing.TestCluster;
 import org.quorate.testkit.FreePort;
@@ -107,6 +108,55 @@ class ConsoleTourTest {
                     .type("typed", "apple is off")
                     .press("Remove with force")
                     .sees("Done.", "No other nodes yet");
+        }
+    }
+
+    @Test
+    void theSurvivorOfThreeGetsItsStoreAndServicesBack() throws Exception {
+        try (AgentProcess apple = AgentProcess.withServices(directory, "apple");
+                AgentProcess pear = AgentProcess.withServices(directory, "pear");
+                AgentProcess plum = AgentProcess.withServices(directory, "plum")) {
+            apple.ask("create", apple.node().put("name", "orchard"));
+            browser.open(apple.link());
+            pear.join(apple);
+            plum.join(apple);
+            browser.sees("3 of 3 votes").press("Locks").sees("report-pear", "report-plum", "failed on plum");
+            apple.ask("services move", new JsonObject().put("name", "mailer").put("node", "plum"));
+            shoot("failed-service-locks", "runs on plum");
+            browser.press("Overview");
+            shoot("failed-service-overview", "Service billing has failed");
+
+            plum.kill();
+            pear.signal("STOP");
+            browser.sees("its process has exited");
+            shoot("read-only-no-quorum", "How to get quorum back");
+            browser.press("Lower expected votes…").type("typed", "they are off").press("Lower expected votes");
+            shoot("read-only-overview", "How to make the store writable");
+            browser.press("Store");
+            shoot("last-known-store", "This is the last known state");
+            browser.press("Locks");
+            shoot("last-known-locks", "its lease has expired");
+            for (String command : List.of("status", "leases", "services list"))
+                Files.writeString(
+                        SHOTS.resolve("read-only-" + command.replace(' ', '-') + ".txt"),
+                        apple.ask(command, new JsonObject().put("format", "text"))
+                                .text("text")
+                                .orElseThrow());
+
+            browser.press("Overview").press("Details and actions for plum").sees("its process exited at");
+            browser.press("Remove from the cluster");
+            shoot("read-only-continue", "can only be removed from a writable store");
+            browser.type("typed", "their data is lost").press("Continue the store");
+            browser.sees("Remove plum for good").type("typed", "plum");
+            apply(3);
+            browser.press("Details and actions for pear").press("Remove from the cluster");
+            browser.type("typed", "pear is off")
+                    .press("Remove with force")
+                    .sees("Done.")
+                    .press("Close");
+            browser.sees("No other nodes yet").press("Activity");
+            shoot("read-only-activity", "Service mailer runs");
+            browser.sees("removed plum", "made on apple", "The process of plum has exited");
         }
     }
 

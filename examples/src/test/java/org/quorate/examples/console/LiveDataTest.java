@@ -5,19 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
+import org.quorate.NodeConfig;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.NodeReport;
+import org.quorate.spi.ArbiterProvider;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.FreePort;
 
 /** The history, the streams and the sentences that pages receive. */
 class LiveDataTest {
@@ -66,14 +77,66 @@ class LiveDataTest {
                     "no-quorum",
                     "run: node-2, node-3",
                     "this side is cut off",
-                    "lower the expected votes to 1");
+                    "lower the expected votes to 1",
+                    "then let the store continue");
+        }
+    }
+
+    @Test
+    void theAddressOfTheHostsNameIsProposedFirstAndThenTheInterfacesInOrder() {
+        List<JsonObject> found = List.of(
+                address("10.0.2.1", 4),
+                address("10.0.1.1", 3),
+                address("10.0.0.1", 2),
+                address("127.0.1.1", 1).put("loopback", true));
+        assertThat(found.stream()
+                        .sorted(ThisHost.order("10.0.1.1"))
+                        .map(each -> each.number("index").orElseThrow()))
+                .containsExactly(3L, 2L, 4L, 1L);
+        assertThat(found.stream()
+                        .sorted(ThisHost.order("127.0.1.1"))
+                        .map(each -> each.number("index").orElseThrow()))
+                .containsExactly(2L, 3L, 4L, 1L);
+    }
+
+    private static JsonObject address(String address, int index) {
+        return new JsonObject().put("address", address).put("index", index);
+    }
+
+    @Test
+    void theActivityHasEachChangeOfTheArbitersVote() throws IOException {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        int port = FreePort.tcp();
+        ClusterConfig config = ClusterConfig.builder("orchard")
+                .node(NodeConfig.of(1, "apple", "127.0.0.1"))
+                .node(NodeConfig.of(2, "pear", "127.0.0.2"))
+                .quorumOption("device.model", "net")
+                .quorumOption("device.net.algorithm", "ffsplit")
+                .quorumOption("device.net.host", host.getHostAddress())
+                .quorumOption("device.net.port", Integer.toString(port))
+                .build();
+        ClusterKey key = ClusterKey.generate();
+        ActivityLog log = new ActivityLog(new EventStreams());
+        try (TestCluster cluster = TestCluster.start(2, (id, node) -> node.config(config, key))) {
+            cluster.node(1).addListener(new NodeActivity(log, () -> {}));
+            ArbiterProvider.Server arbiter = ServiceLoader.load(ArbiterProvider.class)
+                    .findFirst()
+                    .orElseThrow()
+                    .start(new InetSocketAddress(host, port), Optional.empty(), ArbiterProvider.Limits.DEFAULT);
+            try (arbiter) {
+                await().atMost(AgentProcess.TIMEOUT)
+                        .until(() -> log.json(9).toString().contains("gives its vote"));
+            }
+            await().atMost(AgentProcess.TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(log.json(9).toString()).containsSubsequence("gives no vote", "gives its vote"));
         }
     }
 
     private static void awaitOverview(ClusterManager node, String... parts) {
         await().atMost(AgentProcess.TIMEOUT)
                 .untilAsserted(() -> assertThat(
-                                new Overview(node.status().join()).json().toString())
+                                new Overview(NodeReport.of(node).join()).json().toString())
                         .containsSubsequence(parts));
     }
 }
