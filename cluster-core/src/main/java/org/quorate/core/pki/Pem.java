@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 /** Converts certificates and private keys to and from PEM. Error messages never contain parts of a key. */
 public final class Pem {
     private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]*)-----END PRIVATE KEY-----\\s*");
+            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]*)-----END PRIVATE KEY-----");
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]*)-----END CERTIFICATE-----");
 
     private Pem() {}
 
@@ -56,8 +58,21 @@ public final class Pem {
     }
 
     public static X509Certificate certificate(byte[] text) throws GeneralSecurityException {
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(text));
+        Matcher pem = CERTIFICATE.matcher(ascii(text));
+        try {
+            byte[] der = pem.find() ? Base64.getMimeDecoder().decode(pem.group(1)) : text;
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (IllegalArgumentException | CertificateException damaged) {
+            throw new CertificateException("not a complete certificate in PEM", damaged);
+        }
+    }
+
+    /** PEM is ASCII, so without all other bytes a byte order mark is gone and UTF-16 is plain text. */
+    private static String ascii(byte[] text) {
+        StringBuilder ascii = new StringBuilder(text.length);
+        for (byte each : text) if (each > 0) ascii.append((char) each);
+        return ascii.toString();
     }
 
     public static PrivateKey key(byte[] text) throws GeneralSecurityException {
@@ -66,8 +81,8 @@ public final class Pem {
 
     /** Reads a key of {@code algorithm}, EC or RSA. */
     public static PrivateKey key(byte[] text, String algorithm) throws GeneralSecurityException {
-        Matcher pem = KEY.matcher(new String(text, StandardCharsets.US_ASCII));
-        if (!pem.matches()) throw new InvalidKeySpecException("not a private key in PEM");
+        Matcher pem = KEY.matcher(ascii(text));
+        if (!pem.find()) throw new InvalidKeySpecException("not a private key in PEM");
         try {
             byte[] der = Base64.getMimeDecoder().decode(pem.group(1));
             try {

@@ -6,6 +6,10 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.examples.agent.AdminException;
+import org.quorate.examples.agent.Failures;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +31,11 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
             description = "address or host name of a cluster member (default: the address in --info)")
     private @Nullable String member;
 
-    @Option(names = "--info", paramLabel = "TEXT", description = "the line that 'quorate join-info' prints on a member")
+    @Option(
+            names = "--info",
+            paramLabel = "TEXT",
+            converter = Pasted.class,
+            description = "the line that 'quorate join-info' prints on a member")
     private @Nullable String info;
 
     @Option(
@@ -39,6 +47,7 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
     @Option(
             names = "--token",
             paramLabel = "T",
+            converter = Pasted.class,
             description = "a token that 'quorate join-token' prints on the member; without it you are asked for a"
                     + " password. Other users of this host can see it in the process list; --token-file avoids that")
     private String token = "";
@@ -46,7 +55,7 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "read the token from the first line of this file; - is standard input")
+            description = "read the token from this file; - is standard input")
     private @Nullable Path tokenFile;
 
     @Mixin
@@ -75,19 +84,31 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
                 .put("command", "join")
                 .put("address", member == null ? "" : member)
                 .put("info", info == null ? "" : info)
-                .put("fingerprint", fingerprint)
+                .put("fingerprint", Pasted.fingerprint(fingerprint))
                 .put("force", force);
         if (port != null) request.put("port", port);
-        boolean isToken = tokenFile != null || !token.isEmpty();
-        char[] secret = secret();
-        request.put(isToken ? "token" : "password", new String(secret));
+        if (tokenFile != null) token = SecretFile.token(tokenFile);
+        if (!token.isEmpty()) return setUp(request.put("token", token), json, this::isConfirmed);
+        char[] secret = password.read("Join password of the member: ", this::progress);
+        String text = new String(secret);
         Arrays.fill(secret, '\0');
-        return setUp(request, json, this::isConfirmed);
+        return joinWithPassword(request, text, password.hasUtf8Mark());
     }
 
-    private char[] secret() {
-        if (tokenFile != null) return PasswordInput.firstLine(tokenFile);
-        return token.isEmpty() ? password.read("Join password of the member: ") : token.toCharArray();
+    /** The member may have stored the password with the byte order mark of the same file. */
+    private int joinWithPassword(JsonObject request, String text, boolean triesMark) {
+        try {
+            return setUp(request.put("password", text), json, this::isConfirmed);
+        } catch (ClusterException | AdminException refused) {
+            if (!Failures.reason(refused).equals(Code.CREDENTIAL_REFUSED.name())) throw refused;
+            if (triesMark) {
+                progress("the password was refused; trying it with the file's byte order mark, as older versions did");
+                return joinWithPassword(request, SecretFile.BYTE_ORDER_MARK + text, false);
+            }
+            progress("if the password is right, set it again on the member with 'quorate join-password': older"
+                    + " versions misread files with a byte order mark or in another encoding than UTF-8");
+            throw refused;
+        }
     }
 
     /** Asks the user to confirm a fingerprint; false without a terminal. */
@@ -98,7 +119,7 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
                     + " --fingerprint " + shown);
         return console.map(terminal ->
                         terminal.readLine("The fingerprint of the member is%n  %s%nIs it correct? (yes/no) ", shown))
-                .filter("yes"::equals)
+                .filter(answer -> answer.strip().equalsIgnoreCase("yes"))
                 .isPresent();
     }
 }

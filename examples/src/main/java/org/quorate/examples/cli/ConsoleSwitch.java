@@ -84,10 +84,16 @@ final class ConsoleSwitch {
             if (address != null) listen(builder, address, dataDir);
             port.ifPresent(number -> builder.port(Math.toIntExact(number)));
             if (certificate != null) builder.tls(certificate, certificate);
-            if (passwordFile != null) builder.password(PasswordInput.firstLine(passwordFile));
+            if (passwordFile != null) builder.password(password(passwordFile));
             return builder.start();
-        } catch (IOException | IllegalArgumentException failed) {
+        } catch (IOException | IllegalArgumentException | CliFailure failed) {
             throw new AdminException("cannot start the console: " + failed.getMessage(), failed);
+        }
+    }
+
+    private static char[] password(Path file) {
+        try (SecretFile secret = SecretFile.read(file)) {
+            return secret.password();
         }
     }
 

@@ -26,7 +26,7 @@ final class JoinPasswordCommand extends QuorateCommand implements Callable<Integ
     public Integer call() {
         JsonObject request = new JsonObject().put("command", "join-password");
         if (!clear) {
-            char[] password = input.read("New join password: ");
+            char[] password = input.read("New join password: ", this::progress);
             request.put("password", new String(password));
             Arrays.fill(password, '\0');
         }

@@ -34,13 +34,14 @@ final class QdeviceCommand extends CommandGroup {
         @Option(
                 names = "--token",
                 paramLabel = "TOKEN",
+                converter = Pasted.class,
                 description = "from 'quorate qnetd token'; other users can see it in the process list")
         private @Nullable String token;
 
         @Option(
                 names = "--token-file",
                 paramLabel = "FILE",
-                description = "read the token from the first line of this file; - is standard input")
+                description = "read the token from this file; - is standard input")
         private @Nullable Path tokenFile;
 
         @Option(
@@ -78,7 +79,7 @@ final class QdeviceCommand extends CommandGroup {
                         + " 'quorate qnetd token CLUSTER' on the arbiter prints a token");
             request.put("command", "qdevice setup").put("host", host).put("plaintext", plaintext);
             if (token != null) request.put("token", token);
-            if (tokenFile != null) request.put("token", new String(PasswordInput.firstLine(tokenFile)));
+            if (tokenFile != null) request.put("token", SecretFile.token(tokenFile));
             if (certificates != null)
                 request.put("certificates", certificates.toAbsolutePath().toString());
             if (port != null) request.put("port", port);

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -149,6 +150,18 @@ class ConsoleApiTest {
                     .endsWith("0\r\n\r\n");
         }
         assertThat(admin.send("GET /cluster").status()).isEqualTo(401);
+    }
+
+    @Test
+    void aCertificateInUtf16IsReadAndTheKeyOfAnotherIsRefused(@TempDir Path temp) throws Exception {
+        Path key = dataDir.resolve("node.key");
+        Path saved = Files.writeString(
+                temp.resolve("saved.pem"), Files.readString(dataDir.resolve("node.pem")), StandardCharsets.UTF_16);
+        assertThat(ServerCertificate.read(saved, key).fingerprint())
+                .isEqualTo(
+                        ServerCertificate.read(dataDir.resolve("node.pem"), key).fingerprint());
+        assertThatThrownBy(() -> ServerCertificate.read(dataDir.resolve("ca/ca.pem"), key))
+                .hasMessageContaining("does not belong");
     }
 
     @Test
