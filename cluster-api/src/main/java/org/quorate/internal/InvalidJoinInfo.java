@@ -16,6 +16,6 @@ public final class InvalidJoinInfo {
     /** Returns the beginning of {@code text} for a message, without control characters. */
     public static String shown(String text) {
         String begin = text.length() > MAX_SHOWN_CHARS ? text.substring(0, MAX_SHOWN_CHARS) + "..." : text;
-        return begin.replaceAll("\\p{Cntrl}", "?");
+        return begin.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
     }
 }

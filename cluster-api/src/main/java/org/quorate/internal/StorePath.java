@@ -30,7 +30,8 @@ public final class StorePath {
         String problem = path.isEmpty() ? "" : problem(path);
         if (problem.isEmpty()) return path;
         String shown = path.length() > 80 ? path.substring(0, 80) + "..." : path;
-        throw new IllegalArgumentException("the path \"" + shown.replaceAll("\\p{Cntrl}", "?") + "\" " + problem);
+        throw new IllegalArgumentException(
+                "the path \"" + shown.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?") + "\" " + problem);
     }
 
     /**

@@ -72,10 +72,6 @@ final class LockedJob {
         file = dataDir.resolve(DIRECTORY).resolve(job.id());
         held = new Held(dataDir, name);
         atLeastMillis = request.body().number("atLeastMillis").orElse(0);
-        if (atLeastMillis < 0
-                || (request.body().has("atLeastMillis")
-                        && request.body().number("atLeastMillis").isEmpty()))
-            throw new AdminException("the field 'atLeastMillis' must be a whole number, 0 or more");
     }
 
     static void start(ClusterManager node, AdminRequest request, Path dataDir) {

@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
+import org.quorate.examples.Printable;
+import org.quorate.examples.agent.Failures;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,7 +43,7 @@ final class ConfigCommand extends CommandGroup {
         try {
             warnings = ClusterConfig.check(file);
         } catch (ClusterException refused) {
-            errors = String.valueOf(refused.getMessage()).lines().toList();
+            errors = Failures.message(refused).lines().toList();
         }
         PrintWriter out = out();
         if (json) {
@@ -50,8 +52,8 @@ final class ConfigCommand extends CommandGroup {
                     .put("errors", errors)
                     .put("warnings", warnings));
         } else {
-            errors.forEach(out::println);
-            warnings.forEach(warning -> out.println(warning.replaceFirst(": ", ": warning: ")));
+            errors.forEach(error -> out.println(Printable.line(error)));
+            warnings.forEach(warning -> out.println(Printable.line(warning.replaceFirst(": ", ": warning: "))));
         }
         out.flush();
         return errors.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;

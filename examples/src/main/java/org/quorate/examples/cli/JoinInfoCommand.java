@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
 import org.quorate.JoinInfo;
 import org.quorate.NodeSetup;
+import org.quorate.examples.Printable;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.ConfigJson;
@@ -71,7 +72,7 @@ final class JoinInfoCommand extends QuorateCommand implements Callable<Integer> 
         }
 
         private void line(String label, String value) {
-            out().printf(Locale.ROOT, "%-17s %s%n", label + ":", value.isEmpty() ? "unknown" : value);
+            out().printf(Locale.ROOT, "%-17s %s%n", label + ":", value.isEmpty() ? "unknown" : Printable.line(value));
         }
     }
 }

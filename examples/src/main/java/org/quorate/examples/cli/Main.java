@@ -2,17 +2,22 @@ package org.quorate.examples.cli;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.examples.Printable;
 import org.quorate.examples.agent.AdminException;
 import org.quorate.examples.agent.Failures;
 import org.quorate.examples.bench.BenchFailure;
@@ -98,6 +103,7 @@ public final class Main extends GlobalOptions implements Runnable {
         System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd HH:mm:ss.SSS");
         StandardOutput output = new StandardOutput();
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        System.setErr(new LogStream(new FileOutputStream(FileDescriptor.err)));
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         int exitCode = commandLine(args, out, err).execute(args);
@@ -170,9 +176,10 @@ public final class Main extends GlobalOptions implements Runnable {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("quorate: "
-                + (failure instanceof UnmatchedArgumentException unmatched
-                        ? unknown(unmatched)
-                        : failure.getMessage()));
+                + Printable.line(
+                        failure instanceof UnmatchedArgumentException unmatched
+                                ? unknown(unmatched)
+                                : String.valueOf(failure.getMessage())));
         err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         err.flush();
         return CommandLine.ExitCode.USAGE;
@@ -189,22 +196,31 @@ public final class Main extends GlobalOptions implements Runnable {
                         .orElse("");
     }
 
-    private int failed(Exception failure, CommandLine command) {
-        boolean expected = failure instanceof ClusterException
-                || failure instanceof AdminException
-                || failure instanceof QuickstartFailure
-                || failure instanceof BenchFailure
-                || failure instanceof CliFailure;
+    private int failed(Exception thrown, CommandLine command) {
+        Throwable failure = Failures.cause(thrown);
+        Optional<String> explanation = explain(failure);
         command.getErr()
                 .println("quorate: "
-                        + (expected ? Failures.message(failure) : "internal error; report it with this stack trace:"));
-        if (verbose || !expected) failure.printStackTrace(command.getErr());
+                        + explanation.map(Printable::lines).orElse("internal error; report it with this stack trace:"));
+        if (verbose || explanation.isEmpty()) failure.printStackTrace(command.getErr());
         command.getErr().flush();
         if (failure instanceof AdminException refused && SPECIAL_REASONS.contains(refused.reason())) return SPECIAL;
         return isWithoutCluster(failure) ? QuorateCommand.NO_CLUSTER : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private static boolean isWithoutCluster(Exception failure) {
+    /** Returns the message for the user; empty if the failure is a defect. */
+    private static Optional<String> explain(Throwable failure) {
+        if (failure instanceof CliFailure || failure instanceof QuickstartFailure || failure instanceof BenchFailure)
+            return Optional.ofNullable(failure.getMessage());
+        boolean isExpected = failure instanceof ClusterException
+                || failure instanceof AdminException
+                || failure instanceof IOException
+                || failure instanceof UncheckedIOException
+                || failure instanceof InvalidPathException;
+        return isExpected ? Optional.of(Failures.message(failure)) : Optional.empty();
+    }
+
+    private static boolean isWithoutCluster(Throwable failure) {
         if (failure instanceof AdminException refused) return refused.reason().equals(Code.NOT_IN_CLUSTER.name());
         return failure instanceof ClusterException refused && refused.code() == Code.NOT_IN_CLUSTER;
     }

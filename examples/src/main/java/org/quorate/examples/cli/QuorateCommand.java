@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.quorate.examples.Printable;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.json.JsonObject;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,14 +53,14 @@ abstract class QuorateCommand {
 
     /** Prints a message about the progress of the command to standard error. */
     final void progress(String message) {
-        err().println("quorate: " + message);
+        err().println("quorate: " + Printable.lines(message));
         err().flush();
     }
 
     /** Prints a report: the field {@code text}, or all others as JSON. */
     final void print(JsonObject report, boolean json) {
         if (json) out().println(report.without("text"));
-        else out().print(report.text("text").orElse(""));
+        else out().print(Printable.lines(report.text("text").orElse("")));
         out().flush();
     }
 

@@ -30,6 +30,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.quorate.examples.Printable;
 
 /**
  * A JSON object for reports. Fields keep their order; {@code put} replaces the value of an existing field. Values are
@@ -254,7 +255,7 @@ public final class JsonObject {
         } catch (IOException e) {
             throw new UncheckedIOException(e); // a StringWriter does not fail
         }
-        return text.toString();
+        return Printable.line(text.toString()); // JSON itself only escapes the first 32 characters
     }
 
     private JsonObject set(String name, @Nullable Object value) {

@@ -14,6 +14,7 @@ import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumDeviceStatus.Vote;
 import org.quorate.TotemConfig;
 import org.quorate.examples.TemporaryDirectory;
+import org.quorate.examples.agent.Failures;
 import org.quorate.examples.status.StatusText;
 
 /**
@@ -54,7 +55,7 @@ public final class ArbiterQuickstart {
                         .start()) {
             new ArbiterQuickstart(out, wire, arbiter).run(directory.path());
         } catch (IOException e) {
-            throw new QuickstartFailure("cannot use a temporary directory: " + e);
+            throw new QuickstartFailure("cannot use a temporary directory: " + Failures.message(e));
         }
     }
 

@@ -16,6 +16,7 @@ import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.View;
 import org.quorate.examples.TemporaryDirectory;
+import org.quorate.examples.agent.Failures;
 import org.quorate.examples.status.StatusText;
 
 /**
@@ -57,7 +58,7 @@ public final class Quickstart {
                 CuttableWire wire = CuttableWire.open(ALL.size(), LINKS)) {
             new Quickstart(out).run(wire, directory.path());
         } catch (IOException e) {
-            throw new QuickstartFailure("cannot use a temporary directory: " + e);
+            throw new QuickstartFailure("cannot use a temporary directory: " + Failures.message(e));
         }
     }
 

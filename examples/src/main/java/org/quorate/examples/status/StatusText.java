@@ -16,6 +16,7 @@ import org.quorate.ClusterStatus;
 import org.quorate.Member;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation.MissingNode;
+import org.quorate.examples.Printable;
 import org.quorate.spi.QuorumState;
 import org.quorate.spi.QuorumState.DeviceFlag;
 
@@ -176,7 +177,7 @@ public final class StatusText {
     }
 
     private static void field(StringBuilder out, String label, String value) {
-        out.append(String.format(Locale.ROOT, "%-17s %s\n", label, value));
+        out.append(String.format(Locale.ROOT, "%-17s %s\n", label, Printable.line(value)));
     }
 
     /** With a quorum device, the table has a column for its flags and a last row for its votes. */
@@ -193,7 +194,7 @@ public final class StatusText {
                     id.apply(member.id().value()),
                     member.votes(),
                     words(deviceFlags(quorum, member)),
-                    name.apply(member) + (member.equals(status.self()) ? " (local)" : "")));
+                    Printable.line(name.apply(member)) + (member.equals(status.self()) ? " (local)" : "")));
         if (!hasDevice) return;
         boolean isVoting = deviceFlags(quorum, status.self()).contains(DeviceFlag.VOTING);
         out.append(String.format(

@@ -2,8 +2,10 @@ package org.quorate.examples.status;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.examples.Printable;
 
-/** A table with left-aligned columns, separated by two blanks; no blanks at line ends. */
+/** A table with left-aligned columns, separated by two blanks; no blanks at line ends. Escapes control characters. */
 final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -15,7 +17,7 @@ final class TextTable {
         if (cells.length != rows.get(0).size())
             throw new IllegalArgumentException("the row has " + cells.length + " cells, the table "
                     + rows.get(0).size() + " columns");
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells).map(Printable::line).toList());
     }
 
     @Override
