@@ -63,10 +63,13 @@ public interface ClusterAdmin {
     /** Changes the votes of a node; 0 or more. */
     CompletableFuture<ChangeReport> setNodeVotes(String node, int votes);
 
-    /** Changes the token timeout of a cluster with two nodes. */
+    /**
+     * Changes the token timeout of a cluster with two nodes. Needs {@link ChangeOptions#force} if a member's measured round
+     * trips and pauses would exceed it, or if the lease time of a member that uses locks would be too short.
+     */
     CompletableFuture<ChangeReport> setTokenTimeout(Duration timeout);
 
-    /** Changes the time that each further node adds to the token timeout. */
+    /** Changes the time that each further node adds to the token timeout. Checked like {@link #setTokenTimeout}. */
     CompletableFuture<ChangeReport> setTokenCoefficient(Duration coefficient);
 
     /** Changes cipher and hash of all links. */

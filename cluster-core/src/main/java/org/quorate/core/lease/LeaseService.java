@@ -17,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterLock;
@@ -270,6 +271,16 @@ public final class LeaseService implements NodeLeases, LockService {
                     "services." + state.name().toLowerCase(Locale.ROOT),
                     all.stream().filter(each -> each.state() == state).count());
         return counters;
+    }
+
+    @Override
+    public Optional<String> problemIn(ClusterConfig config) {
+        return leases.problemIn(config);
+    }
+
+    @Override
+    public boolean hasRequests() {
+        return leases.hasRequests();
     }
 
     @Override

@@ -84,6 +84,11 @@ final class LocalLease implements Lease {
         return isInUse;
     }
 
+    /** The default stop time falls with the lease time; otherwise it could exceed a whole renewal. */
+    void limitStop(long nanosToStop) {
+        stopNanos = Math.min(stopNanos, nanosToStop);
+    }
+
     long stopNanos() {
         return stopNanos;
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
@@ -42,6 +43,8 @@ final class LocalLeases implements LocalLease.Owner {
     private static final int MAX_FAILURE_CHARS = 300;
     private static final Logger LOG = LoggerFactory.getLogger(LocalLeases.class);
 
+    private final NodeId self;
+    private final Optional<Duration> leaseTime;
     private final LeaseDriver driver;
     private final ClusterStore store;
     private final Workers workers;
@@ -61,6 +64,8 @@ final class LocalLeases implements LocalLease.Owner {
     private boolean isClosed; // guarded by this
 
     LocalLeases(NodeId self, StoreService store, LeaseSettings settings, Workers workers, Queries queries) {
+        this.self = self;
+        this.leaseTime = settings.leaseTime();
         this.driver = store.leases();
         this.store = store.forApplication();
         this.flight = store.flight();
@@ -168,9 +173,42 @@ final class LocalLeases implements LocalLease.Owner {
             lease.mustMove.complete(null);
         } else if (effect instanceof LeaseEffect.Reserved reserved) {
             watchdog.reserved(Duration.ofNanos(reserved.nanos()));
+        } else if (effect instanceof LeaseEffect.Retimed changed) {
+            retime(changed.times());
         } else if (effect instanceof LeaseEffect.Closed) {
             sessionClosed.complete(null);
         }
+    }
+
+    private void retime(LeaseTimes times) {
+        for (LocalLease each : requests.values()) each.limitStop(times.stopNanos(each.asked.options()));
+        problem(times).ifPresent(why -> LOG.warn("node {}: with the new configuration, {}", self, why));
+    }
+
+    boolean hasRequests() {
+        return !requests.isEmpty();
+    }
+
+    Optional<String> problemIn(ClusterConfig config) {
+        return problem(LeaseTimes.of(config, leaseTime));
+    }
+
+    /** Returns why these times are too short for any lock, or else for one of this node's requests. */
+    private Optional<String> problem(LeaseTimes times) {
+        return times.problem(LockOptions.DEFAULT)
+                .or(() -> requests.values().stream()
+                        .filter(each -> !each.ended.isDone())
+                        .flatMap(each ->
+                                problem(times, each.asked.options())
+                                        .map(why -> "for \"" + each.name() + "\", " + why)
+                                        .stream())
+                        .findFirst());
+    }
+
+    private Optional<String> problem(LeaseTimes times, LockOptions options) {
+        boolean isGuarded = options.lastResort() == LockOptions.LastResort.WATCHDOG;
+        return times.problem(options)
+                .or(() -> isGuarded ? watchdog.timeout().flatMap(times::watchdogProblem) : Optional.empty());
     }
 
     private LocalLease lease(long number) {

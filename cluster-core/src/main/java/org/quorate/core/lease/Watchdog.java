@@ -34,6 +34,7 @@ final class Watchdog {
     private final Optional<WatchdogDevice> configured;
     private final Consumer<Duration> askForReserve;
     private volatile Duration reserve = Duration.ZERO;
+    private volatile Optional<WatchdogDevice> lastUsed = Optional.empty();
     private final LongAdder fed = new LongAdder();
     private final Set<LocalLease> guarded = new HashSet<>(); // guarded by this
     private boolean isBroken; // guarded by this
@@ -44,6 +45,11 @@ final class Watchdog {
         this.threadName = "cluster-" + node + "-watchdog";
         this.configured = configured;
         this.askForReserve = askForReserve;
+    }
+
+    /** Returns the timeout of the device; empty if that is not known yet. */
+    Optional<Duration> timeout() {
+        return configured.or(() -> lastUsed).map(WatchdogDevice::timeout);
     }
 
     /** The other nodes now wait this much longer than this node's leases last. Does not block. */
@@ -59,6 +65,7 @@ final class Watchdog {
     void guard(LocalLease lease, LeaseTimes times) throws InterruptedException {
         try {
             WatchdogDevice device = configured.isPresent() ? configured.get() : WatchdogDevice.find();
+            lastUsed = Optional.of(device);
             Optional<String> problem = times.watchdogProblem(device.timeout());
             if (problem.isPresent()) throw new ClusterException(Code.CONFIGURATION_INVALID, problem.get());
             askForReserve.accept(device.extraDelay());

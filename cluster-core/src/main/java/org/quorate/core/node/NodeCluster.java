@@ -2,11 +2,13 @@ package org.quorate.core.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterListener;
@@ -25,6 +27,7 @@ import org.quorate.Transaction;
 import org.quorate.View;
 import org.quorate.core.reconfig.ChangeCluster;
 import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.NodeLeases;
 import org.quorate.core.store.tree.Tree;
 
 /** The cluster of a running node, for changes of its configuration. Thread-safe. */
@@ -105,6 +108,31 @@ public final class NodeCluster implements ChangeCluster {
     @Override
     public long runningVersion() {
         return status().configVersion();
+    }
+
+    @Override
+    public Duration roundTrip() {
+        return status().links().stream()
+                .filter(LinkStatus::isUp)
+                .flatMap(link -> link.heartbeats().latency().stream())
+                .map(LinkStatus.Latency::p50)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
+
+    @Override
+    public Duration longestPause() {
+        return node.longestPause();
+    }
+
+    @Override
+    public Optional<String> leaseProblem(ClusterConfig config) {
+        return node.attachedLeases().flatMap(leases -> leases.problemIn(config));
+    }
+
+    @Override
+    public boolean usesLocks() {
+        return node.attachedLeases().filter(NodeLeases::hasRequests).isPresent();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package org.quorate.core.reconfig;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SortedSet;
+import org.quorate.ClusterConfig;
 import org.quorate.Replies;
 import org.quorate.RequestHandler;
 import org.quorate.StoreSnapshot;
@@ -36,6 +38,18 @@ public interface ChangeCluster extends AutoCloseable {
 
     /** Returns the version of the configuration that this node uses. */
     long runningVersion();
+
+    /** Returns the longest usual round trip to another member; zero if none was measured. */
+    Duration roundTrip();
+
+    /** Returns the longest recent pause of this node. */
+    Duration longestPause();
+
+    /** Returns why this node's lease time would be too short in {@code config}; empty if it would not. */
+    Optional<String> leaseProblem(ClusterConfig config);
+
+    /** Whether this node holds a lock or waits for one. */
+    boolean usesLocks();
 
     /** Returns the store with every change that was committed before this call. */
     StoreSnapshot latest(Duration timeout);

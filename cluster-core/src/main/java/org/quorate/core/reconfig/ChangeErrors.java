@@ -45,7 +45,7 @@ final class ChangeErrors {
             all.add(new ClusterException.Problem(
                     each.kind().name(),
                     true,
-                    false,
+                    each.kind() == Kind.TIMES_UNFIT,
                     each.node() == 0 ? Optional.empty() : Optional.of(NodeId.of(each.node())),
                     each.message()));
         return all;

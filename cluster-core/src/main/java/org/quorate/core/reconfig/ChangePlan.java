@@ -93,6 +93,13 @@ final class ChangePlan {
                     .isPresent();
         }
 
+        /** Whether an operator asks for other timeouts. Those that follow from the node list cannot be avoided. */
+        boolean setsTimes() {
+            return changesDevice()
+                    || edit.filter(it -> it instanceof ConfEdit.Token || it instanceof ConfEdit.TokenCoefficient)
+                            .isPresent();
+        }
+
         boolean isUndo() {
             return purpose == Purpose.UNDO;
         }

@@ -109,10 +109,15 @@ sealed interface ChangeRequest {
      *
      * @param objections why the member cannot use the configuration
      * @param probed what it has found on new links; empty if it cannot probe links
+     * @param concerns about the new timeouts; an older release sends none, and ignores them
      */
-    record Findings(List<Objection> objections, Optional<List<ProbedLink>> probed) {
+    record Findings(List<Objection> objections, Optional<List<ProbedLink>> probed, List<Concern> concerns) {
         private static final int MAX_OBJECTIONS = 64;
         private static final int MAX_PROBED = 8 * 1024;
+
+        Findings(List<Objection> objections, Optional<List<ProbedLink>> probed) {
+            this(objections, probed, List.of());
+        }
 
         byte[] encode() {
             JsonObject json = new JsonObject()
@@ -125,6 +130,14 @@ sealed interface ChangeRequest {
                                             .with("kind", each.kind().name())
                                             .with("message", each.message()))
                                     .toList());
+            if (!concerns.isEmpty())
+                json.withObjects(
+                        "concerns",
+                        concerns.stream()
+                                .map(each -> new JsonObject()
+                                        .with("message", each.message())
+                                        .with("severe", each.isSevere()))
+                                .toList());
             probed.ifPresent(all -> json.withObjects(
                     "probed",
                     all.stream()
@@ -148,7 +161,11 @@ sealed interface ChangeRequest {
                         (int) each.number("node", 0, 65_535),
                         kind(each.string("kind", 64)),
                         each.string("message", Objection.MAX_CHARS)));
-            if (!in.has("probed")) return new Findings(objections, Optional.empty());
+            List<Concern> concerns = new ArrayList<>();
+            if (in.has("concerns"))
+                for (JsonObject each : in.objects("concerns", MAX_OBJECTIONS))
+                    concerns.add(new Concern(each.string("message", Objection.MAX_CHARS), each.isTrue("severe")));
+            if (!in.has("probed")) return new Findings(objections, Optional.empty(), concerns);
             List<ProbedLink> probed = new ArrayList<>();
             for (JsonObject each : in.objects("probed", MAX_PROBED))
                 probed.add(new ProbedLink(
@@ -157,7 +174,7 @@ sealed interface ChangeRequest {
                         each.isTrue("forward"),
                         each.isTrue("back"),
                         (int) each.number("bytes", 0, 65_535)));
-            return new Findings(objections, Optional.of(probed));
+            return new Findings(objections, Optional.of(probed), concerns);
         }
 
         /** An objection that only a newer release knows is an objection all the same. */

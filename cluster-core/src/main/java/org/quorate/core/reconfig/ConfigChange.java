@@ -95,6 +95,7 @@ final class ConfigChange {
     private final ChangeOptions options;
     private final long deadline;
     private final List<String> warnings = new ArrayList<>();
+    private final NodeNames names = new NodeNames();
     private boolean isProbing;
     private boolean isRehearsal;
     /** The version of the store that is edited. */
@@ -181,6 +182,7 @@ final class ConfigChange {
         edited = present.map(CommittedConfig::storeVersion).orElse(0L);
         present.ifPresent(keeper::install);
         Stored stored = files.read();
+        names.add(stored.conf().toClusterConfig());
         checkVersion(stored.version());
         Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(wish, present);
         warnings.addAll(planned.warnings());
@@ -189,7 +191,7 @@ final class ConfigChange {
         try {
             if (next.isPresent()) objections.addAll(check(stored, planned, next.get()));
             if (options.isDryRun()) return report(stored, planned, objections);
-            if (!objections.isEmpty() || next.isEmpty()) throw ChangeErrors.of(objections, planned.text());
+            if (!objections.isEmpty() || next.isEmpty()) throw ChangeErrors.of(named(objections), planned.text());
             if (isRehearsal) return report(stored, planned, objections);
             progress(Step.COMMITTING);
             commit(next.get(), present);
@@ -213,10 +215,16 @@ final class ConfigChange {
         return new ChangeReport(
                 planned.what(),
                 options.isDryRun() ? OptionalLong.empty() : OptionalLong.of(planned.version()),
-                warnings,
-                ChangeErrors.problems(objections),
+                warnings.stream().map(names::in).toList(),
+                ChangeErrors.problems(named(objections)),
                 stored.text(),
                 planned.text());
+    }
+
+    private List<Objection> named(List<Objection> objections) {
+        return objections.stream()
+                .map(each -> new Objection(each.node(), each.kind(), names.in(each.message())))
+                .toList();
     }
 
     private Optional<CommittedConfig> latest() {
@@ -224,8 +232,7 @@ final class ConfigChange {
             throw refused(
                     Kind.NOT_QUORATE,
                     "the configuration cannot be changed: the cluster has no quorum; start the missing nodes, or, if"
-                            + " they are off for certain, lower the expected votes with setExpectedVotes or 'quorate"
-                            + " expected'");
+                            + " they are off for certain, lower the expected votes with 'quorate expected'");
         try {
             if (options.isForced() && !options.isDryRun() && wish.node().isPresent())
                 cluster.continueWithout(wish.node().getAsInt(), remaining());
@@ -250,6 +257,11 @@ final class ConfigChange {
         if (planned.needsReload()) strangers(planned.removed()).ifPresent(objections::add);
         if (wish.changesDevice() && !options.isForced())
             objections.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
+        if (wish.setsTimes()) {
+            ClusterConfig after =
+                    CorosyncConf.parse(next.text(), "the new configuration").toClusterConfig();
+            warnings.addAll(new TimeChecks(stored.conf().toClusterConfig(), after).warnings(cluster.online()));
+        }
         Optional<ProbeSettings> probing = probeSettings(stored, planned);
         progress(probing.isPresent() ? Step.PROBING : Step.CHECKING);
         Optional<CommittedConfig.SealedKey> newKey = planned.hasNewKey() ? next.sealedKey() : Optional.empty();
@@ -262,20 +274,30 @@ final class ConfigChange {
             try {
                 Findings findings = Findings.decode(reply.payload());
                 objections.addAll(findings.objections());
+                for (Concern each : findings.concerns()) weigh(node, each).ifPresent(objections::add);
+                if (!findings.objections().isEmpty()) unprobed.remove(node); // it has said why
                 findings.probed().ifPresent(probed -> {
                     outcome.add(node, probed);
                     unprobed.remove(node);
                 });
             } catch (Malformed wrong) {
                 objections.add(new Objection(node, Kind.INVALID_HERE, "node " + node + " sent an invalid reply"));
+                unprobed.remove(node);
             }
         }
         objections.addAll(missing(replies));
         if (probing.isEmpty()) return objections;
         if (options.isForced()) outcome.objections().forEach(each -> warnings.add(each.message()));
         else objections.addAll(outcome.objections());
-        if (!unprobed.isEmpty()) warnings.add(ProbeResults.unprobed(unprobed));
+        if (!unprobed.isEmpty() && missing(replies).isEmpty()) warnings.add(ProbeResults.unprobed(unprobed));
         return objections;
+    }
+
+    private Optional<Objection> weigh(int node, Concern concern) {
+        if (concern.isSevere() && wish.setsTimes() && !options.isForced())
+            return Optional.of(new Objection(node, Kind.TIMES_UNFIT, concern.message() + ", or force the change"));
+        warnings.add(concern.message());
+        return Optional.empty();
     }
 
     private static List<Objection> missing(Replies replies) {
@@ -462,6 +484,6 @@ final class ConfigChange {
             end = "the change could not be taken back: " + failed.getMessage();
         }
         down.add(objection(Kind.LINK_DOWN, end));
-        throw ChangeErrors.of(down, "");
+        throw ChangeErrors.of(named(down), "");
     }
 }

@@ -93,9 +93,12 @@ final class ConfigMember implements RequestHandler {
             checkDisk(objections, check.text());
             if (DeviceChecks.hasDevice(after) && !DeviceChecks.hasDevice(before))
                 DeviceChecks.unreachable(after, cluster.self(), host).ifPresent(objections::add);
+            List<Concern> concerns = new TimeChecks(before, after).concerns(cluster);
             if (check.probing().isEmpty() || linkProbing.isEmpty() || !objections.isEmpty())
-                return new Findings(objections, Optional.empty());
-            return linkProbing.get().run(before, after, check.probing().get());
+                return new Findings(objections, Optional.empty(), concerns);
+            Findings probed =
+                    linkProbing.get().run(before, after, check.probing().get());
+            return new Findings(probed.objections(), probed.probed(), concerns);
         } catch (ClusterException wrong) {
             object(objections, Kind.INVALID_HERE, ": " + wrong.getMessage());
             return new Findings(objections, Optional.empty());

@@ -60,6 +60,8 @@ public record Objection(int node, Kind kind, String message) {
         DEVICE_UNREACHABLE,
         /** A new link does not come up, so the change was taken back. */
         LINK_DOWN,
+        /** The new timeouts do not fit the lease time, the round trips or the pauses of a member. */
+        TIMES_UNFIT,
         /** This node is stopping. */
         CLOSED
     }

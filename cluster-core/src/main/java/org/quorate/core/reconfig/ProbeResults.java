@@ -84,7 +84,8 @@ final class ProbeResults {
     /** What to warn of if nodes of the ring have not probed anything; empty if all have. */
     static String unprobed(SortedSet<Integer> nodes) {
         if (nodes.isEmpty()) return "";
-        return "the links to nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", "))
-                + " were not probed before the change: they cannot (a Corosync daemon, or an older version)";
+        return "the links to " + (nodes.size() == 1 ? "node " : "nodes ")
+                + nodes.stream().map(String::valueOf).collect(Collectors.joining(", "))
+                + " were not probed before the change: a Corosync daemon or an older version cannot do that";
     }
 }

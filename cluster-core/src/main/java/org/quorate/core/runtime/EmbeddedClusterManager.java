@@ -120,6 +120,11 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
         life.leases = ownLeases;
     }
 
+    /** Returns the locks and services; empty if none were attached. */
+    public Optional<NodeLeases> attachedLeases() {
+        return Optional.ofNullable(life.leases);
+    }
+
     private NodeLeases leases() {
         NodeLeases present = life.leases;
         if (present == null) throw new ClusterException(Code.REFUSED, "this node has no locks");
@@ -156,6 +161,11 @@ public final class EmbeddedClusterManager implements ClusterManager, ProbingNode
         NodeStore present = life.nodeStore;
         if (present == null) throw new ClusterException(Code.REFUSED, "this node has no store");
         return present;
+    }
+
+    /** Returns the longest recent time for which this node did not run although it had work. */
+    public Duration longestPause() {
+        return life.longestPause();
     }
 
     /** Returns the callbacks of this node. */

@@ -53,6 +53,8 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     private final ConfigReader reader;
     private final EffectQueue<NodeEffect> effects = new EffectQueue<>();
     private final Consumer<NodeEffect> performer = this::apply;
+    final LongestPause longestPause = new LongestPause();
+
     private @Nullable TransportSession session;
     private @Nullable KeyChange keyChange;
     private EventLoop.@Nullable Alarm alarm;
@@ -132,15 +134,20 @@ final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     private void step(TransportSession open, NodeInput input) {
-        engine.step(open.loop().nowNanos(), input, effects);
+        long now = open.loop().nowNanos();
+        longestPause.observe(now, alarmAtNanos);
+        engine.step(now, input, effects);
         perform();
     }
 
     /** Lets the engine do the work that is due. */
     void wake() {
+        long due = alarmAtNanos;
         alarmAtNanos = Long.MAX_VALUE;
         if (session == null) return;
-        engine.tick(session.loop().nowNanos(), effects);
+        long now = session.loop().nowNanos();
+        longestPause.observe(now, due);
+        engine.tick(now, effects);
         perform();
     }
 

@@ -1,6 +1,8 @@
 package org.quorate.core.runtime;
 
 import java.util.Map;
+import java.util.Optional;
+import org.quorate.ClusterConfig;
 import org.quorate.LeaderElection;
 import org.quorate.LockOptions;
 import org.quorate.LockService;
@@ -21,6 +23,12 @@ public interface NodeLeases extends AutoCloseable {
 
     /** Returns the counters. On the event loop. */
     Map<String, Long> counters();
+
+    /** Returns why this node's lease time would be too short in {@code config}; empty if it would not. */
+    Optional<String> problemIn(ClusterConfig config);
+
+    /** Whether this node holds a lock or waits for one, also for an election or a service. */
+    boolean hasRequests();
 
     /** Whether a holder has declared how long it needs to stop. */
     boolean hasDeclaredStopTime();

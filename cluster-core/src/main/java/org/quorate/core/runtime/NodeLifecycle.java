@@ -2,6 +2,7 @@ package org.quorate.core.runtime;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -239,6 +240,11 @@ final class NodeLifecycle {
     TransportSession session() {
         Running parts = parts();
         return parts == null || isStopped() ? null : parts.session;
+    }
+
+    Duration longestPause() {
+        Running parts = parts();
+        return parts == null ? Duration.ZERO : parts.driver.longestPause.get();
     }
 
     private void sendStatus(long ticket) {

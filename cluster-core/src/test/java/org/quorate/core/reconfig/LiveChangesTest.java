@@ -158,7 +158,7 @@ class LiveChangesTest {
                 assertThat(other.isBound()).isTrue();
                 List<String> sentences = sentences(lab.service(3).change(edit, PLAIN.force()));
                 assertThat(sentences).hasSize(1);
-                assertThat(sentences.get(0)).startsWith("node 2: ").contains(lab.address(1, 2), "5406");
+                assertThat(sentences.get(0)).startsWith("node pear: ").contains(lab.address(1, 2), "5406");
             }
             assertThat(lab.text(1)).contains("config_version: 1").doesNotContain("ring1_addr");
             List<Progress> steps = new CopyOnWriteArrayList<>();
@@ -185,7 +185,7 @@ class LiveChangesTest {
             ConfEdit edit = new ConfEdit.AddLink(1, addresses(lab, 1), OptionalInt.empty());
             List<Integer> views = List.of(lab.views(1), lab.views(2), lab.views(3));
             String pair =
-                    "link 1 carries no packets between node 1 and node 2 in either direction; check cable, network,"
+                    "link 1 carries no packets between node apple and node pear in either direction; check cable, network,"
                             + " firewalls";
             assertThat(sentences(lab.service(1).change(edit, PLAIN.timeout(Duration.ofSeconds(4)))))
                     .containsExactly(pair);
@@ -212,7 +212,7 @@ class LiveChangesTest {
             assertThat(sentences(lab.service(1)
                             .change(new ConfEdit.ChangeLink(0, other), PLAIN.timeout(Duration.ofSeconds(4)))))
                     .containsExactly(
-                            "link 0 carries no packets between node 2 and node 3 in either direction; check cable,"
+                            "link 0 carries no packets between node pear and node plum in either direction; check cable,"
                                     + " network, firewalls");
             lab.elsewhere.clear();
             ChangeReport report = get(lab.service(1).change(new ConfEdit.ChangeLink(0, other), PLAIN));

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.quorate.ChangeException;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.GroupMember;
@@ -407,6 +408,26 @@ final class SimulatedConfigs {
         @Override
         public long runningVersion() {
             return running;
+        }
+
+        @Override
+        public Duration roundTrip() {
+            return Duration.ofMillis(1);
+        }
+
+        @Override
+        public Duration longestPause() {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public Optional<String> leaseProblem(ClusterConfig config) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean usesLocks() {
+            return false;
         }
 
         @Override

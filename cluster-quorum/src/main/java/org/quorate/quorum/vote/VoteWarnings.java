@@ -72,10 +72,10 @@ public final class VoteWarnings {
 
     private static String tie(List<NodeConfig> nodes) {
         if (nodes.size() == 2)
-            return "with two nodes, each loses quorum when the other one fails; add a third node, or set two_node: 1 if you"
-                    + " have fencing";
-        return "the votes can be split into equal halves, and then both lose quorum; add one more vote, or set"
-                + " auto_tie_breaker: 1";
+            return "with two nodes, each loses quorum when the other one fails; add a third node or an arbiter"
+                    + " ('quorate qdevice setup'), or set two_node: 1 if you have fencing";
+        return "the votes can be split into equal halves, and then both lose quorum; add one more vote or an"
+                + " arbiter ('quorate qdevice setup'), or set auto_tie_breaker: 1";
     }
 
     /**

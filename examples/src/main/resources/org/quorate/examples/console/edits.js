@@ -37,7 +37,8 @@ export function editPriority({ link, priority }) {
 }
 
 export function editTimer(title, setting, value) {
-  editNumber(title, { name: 'millis', label: 'Milliseconds', value }, { request: `PUT /config/${setting}` });
+  const change = { request: `PUT /config/${setting}`, force: 'Change with force' };
+  editNumber(title, { name: 'millis', label: 'Milliseconds', value }, change);
 }
 
 export function editAddress({ name, addresses }, link) {

@@ -39,6 +39,9 @@ public sealed interface LeaseEffect {
     /** A session of another node has ended. */
     record Fenced(NodeId node) implements LeaseEffect {}
 
+    /** A new configuration has changed the times. A shorter lease time takes effect after this. */
+    record Retimed(LeaseTimes times) implements LeaseEffect {}
+
     /** Answers {@link LeaseInput.Reserve}: the longer time is committed. */
     record Reserved(long nanos) implements LeaseEffect {}
 

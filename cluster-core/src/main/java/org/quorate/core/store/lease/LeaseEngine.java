@@ -131,7 +131,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         else if (input instanceof LeaseInput.Release release) claims.release(release.number(), release.failure(), out);
         else if (input instanceof LeaseInput.Started started) claims.started(started.number());
         else if (input instanceof LeaseInput.Standing standing) onStanding(standing, out);
-        else if (input instanceof LeaseInput.Configured now) onConfigured(now.config());
+        else if (input instanceof LeaseInput.Configured now) onConfigured(now.config(), out);
         else if (input instanceof LeaseInput.Reserve reserve)
             wantedReserveNanos = Math.max(wantedReserveNanos, reserve.nanos());
         else if (input instanceof LeaseInput.Close) onClose(out);
@@ -167,9 +167,11 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         claims.lose(options -> options.takeover() == LockOptions.Takeover.AT_ONCE, LeaseEnd.TAKEN_OVER, out);
     }
 
-    private void onConfigured(ClusterConfig changed) {
+    private void onConfigured(ClusterConfig changed, Effects<LeaseEffect> out) {
+        LeaseTimes before = times;
         config = changed;
         times = LeaseTimes.of(changed, leaseTime);
+        if (!times.equals(before)) out.add(new LeaseEffect.Retimed(times));
     }
 
     private void onAcquire(LeaseInput.Acquire asked, Effects<LeaseEffect> out) {

@@ -48,7 +48,7 @@ public record LeaseTimes(long tokenNanos, long gapNanos, long leaseNanos) {
     }
 
     /** Returns why the lease time is too short for these options; empty if it is not. */
-    Optional<String> problem(LockOptions options) {
+    public Optional<String> problem(LockOptions options) {
         long stop = stopNanos(options);
         if (gapNanos + stop <= leaseNanos) return Optional.empty();
         long least = gapNanos + (options.stopTime().isPresent() ? stop : (gapNanos + 2) / 3);

@@ -1,0 +1,13 @@
+package org.quorate.core.reconfig;
+
+/**
+ * What a member expects to go wrong with new timeouts.
+ *
+ * @param message for people: the evidence and what to do
+ * @param isSevere whether an operator has to force the change; otherwise it is a warning
+ */
+record Concern(String message, boolean isSevere) {
+    Concern {
+        if (message.length() > Objection.MAX_CHARS) message = message.substring(0, Objection.MAX_CHARS);
+    }
+}
