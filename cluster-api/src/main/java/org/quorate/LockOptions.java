@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.quorate.internal.Durations;
 
 /** How a lock is held. Immutable: start with {@link #DEFAULT}; each method with a parameter returns a copy. */
 public final class LockOptions {
@@ -85,7 +86,8 @@ public final class LockOptions {
      */
     public LockOptions stopTime(Duration time) {
         if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0)
-            throw new IllegalArgumentException("the stop time is " + time + " but must be 1 ms to one day");
+            throw new IllegalArgumentException(
+                    "the stop time is " + Durations.text(time) + " but must be 1 ms to one day");
         return new LockOptions(takeover, lastResort, Optional.of(time), data);
     }
 

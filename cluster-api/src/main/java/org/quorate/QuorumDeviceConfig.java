@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.internal.Durations;
 
 /**
  * The quorum device that {@link ClusterAdmin#setQuorumDevice} sets up: an {@link Arbiter} or a {@code corosync-qnetd}.
@@ -100,7 +101,8 @@ public final class QuorumDeviceConfig {
      */
     public QuorumDeviceConfig timeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofSeconds(2)) < 0 || timeout.compareTo(Duration.ofSeconds(150)) > 0)
-            throw new IllegalArgumentException("the timeout of the device is " + timeout + "; use 2 to 150 s");
+            throw new IllegalArgumentException(
+                    "the timeout of the device is " + Durations.text(timeout) + "; use 2 to 150 s");
         return with("timeout", Long.toString(timeout.toMillis()))
                 .with("sync_timeout", Long.toString(3 * timeout.toMillis()));
     }

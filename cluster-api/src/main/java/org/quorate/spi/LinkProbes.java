@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.internal.Durations;
 
 /**
  * Probes links to nodes that are not peers yet, in both directions and with long packets. Uses the addresses and ports
@@ -71,7 +72,7 @@ public interface LinkProbes {
             if (key.length != KEY_BYTES) wrong.add("the key has " + key.length + " bytes instead of " + KEY_BYTES);
             if (others.containsKey(self)) wrong.add("node " + self + " cannot probe itself");
             if (duration.isNegative() || duration.isZero() || duration.compareTo(MAX_DURATION) > 0)
-                wrong.add("the duration " + duration + " is not in 0.." + MAX_DURATION);
+                wrong.add("the duration " + Durations.text(duration) + " is not in 0.." + Durations.text(MAX_DURATION));
             if (!wrong.isEmpty()) throw new IllegalArgumentException(String.join("; ", wrong));
         }
     }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.LinkConfig;
 import org.quorate.NodeId;
+import org.quorate.internal.Durations;
 import org.quorate.spi.TransportSettings.Peer;
 import org.quorate.spi.TransportSettings.PeerLink;
 
@@ -38,7 +39,7 @@ final class SettingsCheck {
         }
         settings.allowLists().keySet().forEach(this::allowList);
         if (settings.pmtudInterval().compareTo(Duration.ofSeconds(1)) < 0)
-            problem("the path MTU interval " + settings.pmtudInterval() + " is less than one second");
+            problem("the path MTU interval " + Durations.text(settings.pmtudInterval()) + " is less than one second");
         int mtu = settings.manualMtu();
         if (mtu != 0 && (mtu < LEAST_MTU || mtu > MOST_MTU))
             problem("the MTU " + mtu + " is neither 0 (discover) nor in " + LEAST_MTU + ".." + MOST_MTU);

@@ -97,7 +97,7 @@ class SettingsCheckTest {
                         "pong count 0 of link -1 of node 2 is below 1",
                         "link -1 of node 2 has no port",
                         "node 2 is listed twice",
-                        "the path MTU interval PT0S is less than one second",
+                        "the path MTU interval 0 ms is less than one second",
                         "the MTU 575 is neither 0 (discover) nor in 576..65535");
         assertThatThrownBy(settings::requireValid)
                 .isInstanceOfSatisfying(

@@ -117,7 +117,7 @@ public final class ConfEditor {
             draft.found(
                     Code.LAST_NODE,
                     AdditionCheck.nameOf(gone)
-                            + " is the only node of the cluster; let it leave instead (leave, 'quorate leave')");
+                            + " is the only node of the cluster; let it leave instead ('quorate leave')");
             return;
         }
         draft.changeNodes(node -> Objects.equals(node, gone) ? null : node);

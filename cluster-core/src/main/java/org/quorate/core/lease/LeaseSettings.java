@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.core.system.WatchdogDevice;
+import org.quorate.internal.Durations;
 
 /**
  * What the application has set for the leases of a node.
@@ -28,7 +29,8 @@ public record LeaseSettings(Optional<Duration> leaseTime, Optional<WatchdogDevic
 
     static Duration checked(String what, Duration time) {
         if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0)
-            throw new IllegalArgumentException(what + " is " + time + " but must be one second to one day");
+            throw new IllegalArgumentException(
+                    what + " is " + Durations.text(time) + " but must be one second to one day");
         return time;
     }
 }

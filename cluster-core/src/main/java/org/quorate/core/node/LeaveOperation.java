@@ -82,7 +82,7 @@ final class LeaveOperation {
             if (refusal != null)
                 warnings.add("the other members did not confirm the removal ("
                         + Futures.cause(refusal).getMessage() + "); remove node " + name
-                        + " there with removeNode or 'quorate delnode'");
+                        + " there with 'quorate delnode'");
             warnings.add("the files of the former cluster are in " + backup);
             left.complete(report(warnings));
         } catch (IOException failed) {

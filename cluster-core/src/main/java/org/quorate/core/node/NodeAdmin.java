@@ -22,6 +22,7 @@ import org.quorate.core.config.ConfEdit;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeFuture;
 import org.quorate.core.system.OwnThread;
+import org.quorate.internal.Durations;
 
 /** Translates the operations of the API to edits of the configuration and to tasks in the data directory. */
 final class NodeAdmin implements ClusterAdmin {
@@ -207,7 +208,7 @@ final class NodeAdmin implements ClusterAdmin {
         long millis = duration.toMillis();
         if (millis < 0 || millis > Integer.MAX_VALUE)
             throw new IllegalArgumentException(
-                    "" + duration + " is out of range; use 0 to " + Integer.MAX_VALUE + " ms");
+                    Durations.text(duration) + " is out of range; use 0 to " + Integer.MAX_VALUE + " ms");
         return (int) millis;
     }
 }

@@ -39,6 +39,7 @@ import org.quorate.core.node.StoppedNode.Ready;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.system.OwnThread;
+import org.quorate.internal.Durations;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;
 import org.slf4j.Logger;
@@ -137,8 +138,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
     @Override
     public NodeBuilder tokenCoefficient(Duration coefficient) {
         if (coefficient.isNegative() || coefficient.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) > 0)
-            throw new IllegalArgumentException(
-                    "the token coefficient " + coefficient + " is not in 0.." + Integer.MAX_VALUE + " ms");
+            throw new IllegalArgumentException("the token coefficient " + Durations.text(coefficient) + " is not in 0.."
+                    + Integer.MAX_VALUE + " ms");
         this.tokenCoefficientMillis = (int) coefficient.toMillis();
         return this;
     }

@@ -308,8 +308,7 @@ public final class ChangeService implements AutoCloseable {
             int id = listed.get().id().value();
             if (id == self)
                 throw refused(
-                        Kind.EDIT_REFUSED,
-                        "this is node " + name + " itself; let it leave instead (leave, 'quorate leave')");
+                        Kind.EDIT_REFUSED, "this is node " + name + " itself; let it leave instead ('quorate leave')");
             if (cluster.online().contains(id) && !options.isForced())
                 throw refused(
                         Kind.NODE_ONLINE,

@@ -221,9 +221,12 @@ final class ConfigChange {
                 planned.text());
     }
 
+    /** Nodes that do not take part keep their ids, by which they are declared as prepared. */
     private List<Objection> named(List<Objection> objections) {
         return objections.stream()
-                .map(each -> new Objection(each.node(), each.kind(), names.in(each.message())))
+                .map(each -> each.kind() == Kind.NOT_TAKING_PART
+                        ? each
+                        : new Objection(each.node(), each.kind(), names.in(each.message())))
                 .toList();
     }
 

@@ -34,6 +34,7 @@ import org.quorate.core.protocol.request.RequestInput.Target;
 import org.quorate.core.protocol.wire.GroupName;
 import org.quorate.core.protocol.wire.RequestMessage;
 import org.quorate.core.system.OwnThread;
+import org.quorate.internal.Durations;
 import org.quorate.spi.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,8 +165,8 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
             throw new IllegalArgumentException(
                     "the request has " + request.length + " bytes; at most " + MAX_BYTES + " are allowed");
         if (limit.isNegative() || limit.isZero() || limit.compareTo(MAX_TIMEOUT) > 0)
-            throw new IllegalArgumentException(
-                    "the timeout is " + limit + "; it must be positive and at most " + MAX_TIMEOUT);
+            throw new IllegalArgumentException("the timeout is " + Durations.text(limit)
+                    + "; it must be positive and at most " + Durations.text(MAX_TIMEOUT));
         if (group.isClosed()) return channel.failed(notAMember());
         if (waiting.size() + answered.get() >= MAX_OUTSTANDING) return channel.failed(full());
         long ticket = nextTicket.getAndIncrement();

@@ -13,6 +13,7 @@ import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
 import org.quorate.Transaction;
 import org.quorate.core.store.tree.TreeCommand;
+import org.quorate.internal.Durations;
 import org.quorate.internal.StorePath;
 
 /**
@@ -32,7 +33,8 @@ record StoreHandle(
 
     StoreHandle {
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(MAX_TIMEOUT) > 0)
-            throw new IllegalArgumentException("the timeout is " + timeout + " but must be above 0, up to one day");
+            throw new IllegalArgumentException(
+                    "the timeout is " + Durations.text(timeout) + " but must be above 0, up to one day");
     }
 
     @Override

@@ -292,7 +292,7 @@ class GroupsOfNodesTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> first.requestAll(new byte[1], RequestGroup.MAX_TIMEOUT.plusNanos(1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("at most PT24H");
+                .hasMessageContaining("at most 24 h");
         assertThatThrownBy(() -> nodes.get(1).joinGroup(RequestGroup.GROUP_PREFIX + "prices", message -> {}))
                 .isInstanceOf(IllegalArgumentException.class);
     }

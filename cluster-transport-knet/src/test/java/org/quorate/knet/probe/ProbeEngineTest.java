@@ -395,7 +395,7 @@ class ProbeEngineTest {
         assertThatThrownBy(() -> window(3, new byte[31], 0)).hasMessage("the key has 31 bytes instead of 32");
         assertThatThrownBy(() -> window(3, KEY, 3)).hasMessage("node 3 cannot probe itself");
         assertThatThrownBy(() -> new Window(1, KEY, new TreeMap<>(), Duration.ofMinutes(11)))
-                .hasMessageContaining("is not in 0..PT10M");
+                .hasMessageContaining("is not in 0..10 min");
         byte[] key = new byte[32];
         Arrays.fill(key, (byte) 5);
         assertThat(new Window(1, key, new TreeMap<>(), Duration.ofSeconds(1)).others())

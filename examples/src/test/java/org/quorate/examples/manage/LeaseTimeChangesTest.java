@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,25 @@ class LeaseTimeChangesTest {
             terms.acquire();
             awaitService(node, ServiceStatus.State.RUNNING);
             assertThat(ended).isNotDone();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aJoinThatLengthensTheTimeoutTooMuchIsWarnedOf() throws Exception {
+        try (LoopbackNodes nodes = new LoopbackNodes(directory, "apple", "pear", "plum")) {
+            ClusterManager apple =
+                    nodes.start(nodes.builder("apple").createIfAbsent("orchard").leaseTime(Duration.ofSeconds(60)));
+            nodes.join("pear", apple);
+            nodes.awaitTogether("apple", "pear");
+            apple.locks().acquire("a").get();
+            apple.admin().setTokenCoefficient(Duration.ofSeconds(30)).get();
+
+            assertThat(nodes.builder("plum")
+                            .joinIfAbsent(nodes.by(apple))
+                            .prepare()
+                            .warnings())
+                    .anyMatch(each -> each.contains("on node apple: the lease time of 60000 ms is too short"));
         }
     }
 

@@ -58,7 +58,7 @@ class QuorumDeviceSetupTest {
     void theSurvivorWritesAndTheDeviceIsRemovedAgain() throws IOException {
         QuorumDeviceConfig device = device();
         assertThatThrownBy(() -> get(admin().setQuorumDevice(device.port(1))))
-                .hasMessageContainingAll("node 1 cannot connect", "node 2 cannot connect");
+                .hasMessageContainingAll("node apple cannot connect", "node pear cannot connect");
         assertThat(get(admin().with(ChangeOptions.DEFAULT.dryRun()).setQuorumDevice(device))
                         .after())
                 .contains("ffsplit");

@@ -22,6 +22,7 @@ import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.json.JsonObject;
 import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.internal.Durations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +98,8 @@ public final class TokenFile {
     public synchronized JoinToken issue(Duration life, String subject) {
         if (life.compareTo(Duration.ofSeconds(1)) < 0 || life.compareTo(LONGEST_LIFE) > 0)
             throw new ClusterException(
-                    Code.REFUSED, "a token is valid for 1 s to " + LONGEST_LIFE.toDays() + " days, not for " + life);
+                    Code.REFUSED,
+                    "a token is valid for 1 s to " + LONGEST_LIFE.toDays() + " days, not for " + Durations.text(life));
         List<Entry> all = current();
         if (all.size() >= MAX_TOKENS)
             throw new ClusterException(
