@@ -1,8 +1,7 @@
 package org.quorate.knet.netty;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
@@ -15,7 +14,6 @@ import org.quorate.ClusterException.Code;
 final class LoopThread {
     private static final long CLOSE_MILLIS = 2000;
 
-    private final EventLoopGroup group;
     private final EventLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
 
@@ -26,7 +24,8 @@ final class LoopThread {
             return thread;
         };
         try {
-            group = new MultiThreadIoEventLoopGroup(1, threads, kind.handlerFactory());
+            // A group of loops would report its end on Netty's global thread, which is no daemon and outlives close.
+            loop = new SingleThreadIoEventLoop(null, threads, kind.handlerFactory());
         } catch (NoClassDefFoundError e) {
             throw new ClusterException(
                     Code.PROVIDER_MISSING,
@@ -34,7 +33,6 @@ final class LoopThread {
                             + " inherits from Spring Boot 3, set its property netty.version to 4.2.18.Final",
                     e);
         }
-        loop = group.next();
     }
 
     EventLoop loop() {
@@ -48,13 +46,13 @@ final class LoopThread {
             shutDown.run();
             Future<?> unused = end();
         } else {
-            // sends the last packets first, because a closing group closes its sockets before it runs waiting tasks
+            // sends the last packets first, because a closing loop closes its sockets before it runs waiting tasks
             loop.submit(shutDown).awaitUninterruptibly(CLOSE_MILLIS);
             end().awaitUninterruptibly(CLOSE_MILLIS);
         }
     }
 
     private Future<?> end() {
-        return group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        return loop.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -47,7 +47,7 @@ class MissingLibraryTest {
 
     @Test
     void aNodeWithAnOldNettyDoesNotOpen() throws Exception {
-        inAWorldWithout(List.of("io.netty.channel.MultiThreadIoEventLoopGroup"), OldNetty.class);
+        inAWorldWithout(List.of("io.netty.channel.SingleThreadIoEventLoop"), OldNetty.class);
     }
 
     private static void inAWorldWithoutLibraries(Class<? extends Runnable> what) throws Exception {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -88,6 +89,20 @@ class LifeCycleTest {
         if (where.equals("message"))
             assertThat(node.joinGroup("g", message -> close.run()).send("x")).isNotNull();
         get(node.whenClosed());
+    }
+
+    @Test
+    void closingStartsNoThreadThatKeepsTheJvmAlive(@TempDir Path directory) {
+        noThreadIsLeft();
+        start(config(1), 1).close();
+        Arbiter.builder()
+                .dataDir(directory)
+                .address("127.0.0.1")
+                .port(0)
+                .setupPort(0)
+                .start()
+                .close();
+        assertThat(LocalNodes.threads()).noneMatch(name -> name.startsWith("globalEventExecutor"));
     }
 
     @Test

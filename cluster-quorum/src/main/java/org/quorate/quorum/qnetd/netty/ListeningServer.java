@@ -7,7 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
@@ -40,8 +40,10 @@ final class ListeningServer implements Server {
     /** Unread replies, in the kernel and again in this process, at which a client is dropped. */
     private static final int BACKLOG_BYTES = 2 * Message.MAX_BYTES;
 
-    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("quorate-arbiter", true), NioIoHandler.newFactory());
+    /** A single loop: a group would report its end on Netty's global thread, which is no daemon and outlives close. */
+    private final EventLoopGroup group = new SingleThreadIoEventLoop(
+            null, new DefaultThreadFactory("quorate-arbiter", true), NioIoHandler.newFactory());
+
     private final @Nullable ServerTls tls;
     private final ArbiterLoop arbiter;
     private final Channel listener;
@@ -96,7 +98,7 @@ final class ListeningServer implements Server {
     public void close() {
         arbiter.stop();
         try {
-            // A loop that is told to end while it runs tasks can end without closing its channels.
+            // A loop that is shut down while it runs tasks may leave its channels open.
             group.submit(() -> {
                         if (listener.isRegistered()) listener.close();
                         arbiter.closeConnections();
