@@ -9,7 +9,7 @@ import org.quorate.ClusterException.Code;
  *
  * @param number 0..7
  * @param port UDP port of the link on every node, 1..65535; default 5405 + number
- * @param priority 0..255; in passive mode, the usable link with the highest one carries the data
+ * @param priority 0..255, where 0 counts as 1; in passive mode, the usable link with the highest one carries the data
  * @param pingInterval time between heartbeats; default token timeout / (2 x pong count)
  * @param pingTimeout time without a pong after which the link is down; default token timeout / pong count
  * @param pingPrecision number of samples for the mean latency, at least 1

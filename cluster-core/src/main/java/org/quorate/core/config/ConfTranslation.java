@@ -173,7 +173,7 @@ final class ConfTranslation {
                 () -> new LinkConfig(
                         number,
                         values.positiveInt("mcastport", usualPort),
-                        (int) values.number("knet_link_priority", standard.priority()),
+                        values.positiveInt("knet_link_priority", standard.priority()),
                         values.millis("knet_ping_interval"),
                         values.millis("knet_ping_timeout"),
                         values.positiveInt("knet_ping_precision", standard.pingPrecision()),

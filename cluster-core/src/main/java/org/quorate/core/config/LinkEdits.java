@@ -113,6 +113,10 @@ final class LinkEdits {
     }
 
     private boolean isPriority(int priority) {
+        if (priority == 0)
+            draft.warn(
+                    Code.VALUE_OUT_OF_RANGE,
+                    "priority 0 counts as 1, the default; to avoid a link, give the others a higher priority");
         if (priority >= 0 && priority <= LinkParameter.MAX_PRIORITY) return true;
         draft.found(
                 Code.VALUE_OUT_OF_RANGE,

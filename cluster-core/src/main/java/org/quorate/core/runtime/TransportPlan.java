@@ -129,7 +129,7 @@ final class TransportPlan {
                     number,
                     new TransportSettings.PeerLink(
                             address,
-                            link.priority(),
+                            Math.max(1, link.priority()), // as for a daemon, so that all choose the same link
                             RingTimers.pingInterval(config.totem(), nodesOnLink0, link),
                             RingTimers.pingTimeout(config.totem(), nodesOnLink0, link),
                             link.pingPrecision(),

@@ -164,7 +164,7 @@ class CorosyncConfTest {
                         .link(new LinkConfig(
                                 3,
                                 6000,
-                                0,
+                                1, // as for a daemon
                                 Optional.of(Duration.ofMillis(100)),
                                 Optional.of(Duration.ofMillis(200)),
                                 64,
