@@ -48,6 +48,8 @@ final class JoinAttempt {
     /** The maximum difference between the clocks. Certificates and tokens contain times. */
     static final Duration MOST_SKEW = Duration.ofSeconds(30);
 
+    private static final int LOGINS = 3;
+
     private final Path directory;
     private final JoinerHost joiner;
     private final JoinJournal journal;
@@ -82,7 +84,7 @@ final class JoinAttempt {
         JoinKey key = journal.key(joiner.random());
         Optional<MemberConnection> connection = Optional.empty();
         try {
-            connection = Optional.of(connect());
+            connection = Optional.of(logIn());
             check(connection.get(), own, key);
             if (isBlocked()) throw new JoinFailure(findings);
             return commit(connection.get(), own.nodeName(), key);
@@ -101,10 +103,25 @@ final class JoinAttempt {
         return findings.stream().anyMatch(Problem::isError);
     }
 
-    private MemberConnection connect() {
+    /**
+     * Connects and authenticates. A slow machine can need longer for the proof of a password than a member waits; the
+     * credential keeps the result, so the next connection is fast.
+     */
+    private MemberConnection logIn() {
         joiner.step(JoinStep.CONNECTING, "connecting to " + options.member() + ", port " + options.port());
         String pinned = options.fingerprint().isEmpty() ? confirmedFingerprint() : options.fingerprint();
-        return open(Target.pinned(options.member(), options.port(), pinned));
+        for (int attempt = 1; ; attempt++) {
+            MemberConnection connection = open(Target.pinned(options.member(), options.port(), pinned));
+            try {
+                if (attempt == 1) checkClock(connection);
+                authenticate(connection);
+                return connection;
+            } catch (RuntimeException failed) {
+                connection.close();
+                boolean isLost = failed instanceof JoinFailure join && join.why() == Why.UNREACHABLE;
+                if (!isLost || attempt == LOGINS) throw failed;
+            }
+        }
     }
 
     private MemberConnection open(Target target) {
@@ -133,8 +150,6 @@ final class JoinAttempt {
     }
 
     private void check(MemberConnection connection, PreflightCheck own, JoinKey key) {
-        checkClock(connection);
-        authenticate(connection);
         joiner.step(
                 JoinStep.CHECKING_CLUSTER,
                 "checking the join with " + connection.welcome().node());

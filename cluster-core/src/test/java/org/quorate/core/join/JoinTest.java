@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -213,6 +214,22 @@ class JoinTest extends JoinFixture {
                         refused -> assertThat(refused.code()).isEqualTo(ClusterException.Code.ALREADY_IN_CLUSTER));
         assertThat(world.cluster.conf()).isEqualTo(joined);
         world.assertWhole(data, "after the second try");
+    }
+
+    @Test
+    void aMachineThatIsTooSlowForItsFirstLoginConnectsAgain() throws IOException {
+        new PasswordFile(world.directory, HostDisk.of(world.directory), world.random).set("blue plums".toCharArray());
+        world.restart(JoinWorld.LIMITS.withTimes(Duration.ofSeconds(3), Duration.ofSeconds(60)));
+        JoinListener slowOnce = (step, sentence) -> {
+            if (step == JoinStep.AUTHENTICATING)
+                world.await("the member has hung up", () -> world.count(JoinCounter.DROPPED_LATE) > 0);
+        };
+        var slow = new JoinerHost(
+                JoinWorld.PEAR, world.clock, world.random, HostDisk.of(data), world.probe, JoinWorld.TIMES, slowOnce);
+        try (Credential password = Credential.password("blue plums".toCharArray())) {
+            new JoinClient(data, slow).join(world.options(), password);
+        }
+        world.assertWhole(data, "after a second login");
     }
 
     @Test

@@ -11,6 +11,11 @@ public final class Credential implements AutoCloseable {
     private final int leastIterations;
     private final int mostIterations;
 
+    // the last derivation
+    private byte[] salt = {};
+    private int iterations;
+    private byte[] salted = {};
+
     private Credential(String user, char[] secret, int leastIterations, int mostIterations) {
         this.user = user;
         this.secret = secret;
@@ -47,13 +52,21 @@ public final class Credential implements AutoCloseable {
         return iterations >= leastIterations && iterations <= mostIterations;
     }
 
-    byte[] salted(byte[] salt, int iterations) {
-        return Scram.salted(secret, salt, iterations);
+    /** Slow, unless the arguments are those of the previous call. The caller wipes the result. */
+    byte[] salted(byte[] newSalt, int newIterations) {
+        if (newIterations != iterations || !Arrays.equals(newSalt, salt)) {
+            Arrays.fill(salted, (byte) 0);
+            salted = Scram.salted(secret, newSalt, newIterations);
+            salt = newSalt.clone();
+            iterations = newIterations;
+        }
+        return salted.clone();
     }
 
     @Override
     public void close() {
         Arrays.fill(secret, '\0');
+        Arrays.fill(salted, (byte) 0);
     }
 
     @Override
