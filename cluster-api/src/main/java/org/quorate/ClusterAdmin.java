@@ -46,7 +46,7 @@ public interface ClusterAdmin {
     CompletableFuture<Void> setJoinPassword(char[] password);
 
     /**
-     * Removes a node from the cluster: revokes its certificate, retires its id, and replaces the key. A node that is
+     * Removes a node, given by its name, its id or the address of one of its links: revokes its certificate, retires its id, and replaces the key. A node that is
      * online is only removed with {@link ChangeOptions#force}; it then stops. In a cluster of two nodes, {@code force}
      * also confirms that the other node is off: the {@link ClusterStore} continues without it, and changes that only
      * that node had are lost. Source: pvecm delnode.
@@ -130,7 +130,7 @@ public interface ClusterAdmin {
 
     /**
      * Changes the priority of link {@code number}, 0 to 255. The usable link with the highest priority carries the
-     * data.
+     * data. 0 counts as 1, the default.
      */
     CompletableFuture<ChangeReport> setLinkPriority(int number, int priority);
 

@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -302,7 +303,7 @@ public final class ChangeService implements AutoCloseable {
     /** Removes a node; one that is online only if forced, and it is told to stop then. */
     public CompletableFuture<ChangeReport> removeNode(String name, ChangeOptions options) {
         return submit(options, rest -> {
-            Optional<NodeConfig> listed = find(name);
+            Optional<NodeConfig> listed = find(name).or(() -> findByAddress(name));
             if (listed.isEmpty())
                 return new ConfigChange(context, Wish.of(new ConfEdit.RemoveNode(name)), rest).run(); // refused
             int id = listed.get().id().value();
@@ -318,6 +319,23 @@ public final class ChangeService implements AutoCloseable {
                                         : ". If you stop it first, this node loses the quorum for the change"));
             return new ConfigChange(context, Wish.remove(id, Purpose.CHANGE), rest).run();
         });
+    }
+
+    /** Finds the only node that has this address on a link, as it is written there or in another notation. */
+    private Optional<NodeConfig> findByAddress(String address) {
+        Optional<InetAddress> number = numeric(address);
+        List<NodeConfig> found = files.read().conf().toClusterConfig().nodes().stream()
+                .filter(node -> node.addresses().values().stream()
+                        .anyMatch(each -> each.equals(address)
+                                || number.filter(context.host().resolve(each)::contains)
+                                        .isPresent()))
+                .toList();
+        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    }
+
+    private Optional<InetAddress> numeric(String address) {
+        boolean isNumeric = address.contains(":") || address.matches("\\d+(\\.\\d+){3}");
+        return isNumeric ? context.host().resolve(address).stream().findFirst() : Optional.empty();
     }
 
     private Optional<NodeConfig> find(String nameOrId) {

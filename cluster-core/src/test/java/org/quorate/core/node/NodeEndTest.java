@@ -82,7 +82,7 @@ class NodeEndTest {
                     .token(get(first.admin().createJoinToken(Duration.ofMinutes(5))));
             try (ClusterManager second =
                     stored(top, "pear", "127.0.0.43").joinIfAbsent(request).start()) {
-                get(first.admin().with(ChangeOptions.DEFAULT.force()).removeNode("pear"));
+                get(first.admin().with(ChangeOptions.DEFAULT.force()).removeNode("127.0.0.43"));
                 assertThatThrownBy(() -> get(second.whenClosed()))
                         .cause()
                         .isInstanceOfSatisfying(ClusterException.class, removed -> {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
                     + " the store that only it has are lost."
         })
 final class DelnodeCommand extends AgentChange {
-    @Parameters(paramLabel = "NODE", description = "name of the node")
+    @Parameters(paramLabel = "NODE", description = "name, id or a link's address of the node")
     private String node = "";
 
     /** Without a terminal, {@code --force} is the confirmation. */
