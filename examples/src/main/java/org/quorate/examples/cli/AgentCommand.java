@@ -88,6 +88,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         Agent.Outcome outcome = new Agent.Outcome(1, "the agent failed");
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
             Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
+            for (String group : groups) SharedGroup.harm(group).ifPresent(this::progress);
             groups.forEach(agent::printGroup);
             console.attach(agent, dataDir);
             Thread onSignal = new Thread(() -> stopAndHalt(agent, ended), "agent-stop");

@@ -49,6 +49,7 @@ final class GroupCommand extends CommandGroup {
                             description = "stop after this many messages")
                     long count) {
         if (count < 0) throw wrongUsage("--count is " + count + " but must be 0 or more");
+        SharedGroup.harm(group.name()).ifPresent(this::progress);
         AtomicLong messages = new AtomicLong();
         return print(
                 new JsonObject().put("command", "group listen").put("group", group.name()),

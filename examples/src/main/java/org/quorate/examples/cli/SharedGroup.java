@@ -1,5 +1,7 @@
 package org.quorate.examples.cli;
 
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,6 +22,13 @@ final class SharedGroup {
 
     String name() {
         return terminated && !name.endsWith("\0") ? name + '\0' : name;
+    }
+
+    /** Returns a warning if a member that only listens harms the program whose group this is. */
+    static Optional<String> harm(String group) {
+        if (!List.of("pve_dcdb_v1\0", "pve_kvstore_v1\0").contains(group)) return Optional.empty();
+        return Optional.of("warning: " + group.replace("\0", "") + " is a group of pmxcfs, which waits for an answer of"
+                + " every member; /etc/pve is blocked on all nodes until this member leaves");
     }
 
     /** Converts {@code \0} at the end to a NUL. */

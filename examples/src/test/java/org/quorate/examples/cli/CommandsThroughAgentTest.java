@@ -105,6 +105,14 @@ class CommandsThroughAgentTest {
         assertThat(run("status")).isEqualTo(3);
     }
 
+    @Test
+    void listeningToAGroupOfPmxcfsIsWarnedOf() {
+        assertThat(run("group listen pve_dcdb_v1")).isEqualTo(3);
+        assertThat(err.toString()).doesNotContain("pmxcfs"); // without the NUL, it is another group
+        assertThat(run("group listen pve_dcdb_v1 --nul")).isEqualTo(3);
+        assertThat(err.toString()).contains("is a group of pmxcfs", "blocked");
+    }
+
     private void create() {
         assertThat(run("create orchard --node-name plum --votes 2 --link0 " + address(140) + ",priority=7"))
                 .as(err.toString())
