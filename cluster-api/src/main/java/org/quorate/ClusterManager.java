@@ -296,6 +296,22 @@ public interface ClusterManager extends AutoCloseable {
          */
         Builder config(Path corosyncConf);
 
+        /**
+         * Lets the start wait until this host has one of the node's addresses, as when DHCP is slow. After the timeout,
+         * it fails as it does by default at once: with {@link ClusterException.Code#ADDRESS_NOT_LOCAL}. Cancelling
+         * {@link #startAsync} ends the wait.
+         *
+         * @throws IllegalArgumentException if the timeout is negative
+         */
+        default Builder awaitAddress(Duration timeout) {
+            throw new UnsupportedOperationException("awaitAddress");
+        }
+
+        /** Tells {@code action} what the start is waiting for, on the thread of the start. It must not block. */
+        default Builder onProgress(Consumer<Progress> action) {
+            throw new UnsupportedOperationException("onProgress");
+        }
+
         /** Adds a listener as soon as the node has started; see {@link ClusterManager#addListener}. */
         Builder listener(ClusterListener listener);
 

@@ -1,7 +1,8 @@
 package org.quorate.core.node;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -18,20 +19,24 @@ final class AsyncStart implements Handover.Giver {
         this.hasListeners = hasListeners;
     }
 
-    /** A node that {@code hasListeners} is in use without being collected. */
-    static CompletableFuture<ClusterManager> of(Supplier<ClusterManager> start, boolean hasListeners) {
+    /**
+     * {@code start} can ask whether the caller has cancelled it. A node that {@code hasListeners} is in use without being
+     * collected.
+     */
+    static CompletableFuture<ClusterManager> of(Function<BooleanSupplier, ClusterManager> start, boolean hasListeners) {
         AsyncStart giver = new AsyncStart(hasListeners);
         Handover<ClusterManager> handover = new Handover<>(giver, () -> false, AsyncStart::onThread, Handover.GRACE);
+        CompletableFuture<ClusterManager> result = handover.future();
         onThread(() -> {
             try {
-                ClusterManager started = start.get();
+                ClusterManager started = start.apply(result::isCompletedExceptionally);
                 giver.node = started;
                 handover.deliver(started);
             } catch (Throwable failure) {
                 handover.fail(failure);
             }
         });
-        return handover.future();
+        return result;
     }
 
     private static void onThread(Runnable task) {

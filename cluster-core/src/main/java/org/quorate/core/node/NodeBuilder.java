@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.CertificateReport;
 import org.quorate.ClusterConfig;
@@ -28,6 +31,7 @@ import org.quorate.Link;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.NodeSetup;
+import org.quorate.Progress;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
@@ -72,6 +76,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable LinkTransport transport;
     private @Nullable QuorumProvider quorumProvider;
     private @Nullable Heuristics heuristics;
+    private Duration addressTimeout = Duration.ZERO;
+    private Consumer<Progress> progress = step -> {};
     private LeaseSettings leases = LeaseSettings.DEFAULT;
 
     private NodeBuilder(LocalHost host, Clock clock) {
@@ -163,6 +169,19 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder awaitAddress(Duration timeout) {
+        if (timeout.isNegative()) throw new IllegalArgumentException("the time to wait for an address is negative");
+        this.addressTimeout = timeout;
+        return this;
+    }
+
+    @Override
+    public NodeBuilder onProgress(Consumer<Progress> action) {
+        this.progress = action;
+        return this;
+    }
+
+    @Override
     public NodeBuilder listener(ClusterListener listener) {
         listeners.add(listener);
         return this;
@@ -206,7 +225,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public ClusterManager start() {
-        return OwnThread.run("cluster-start", this::startHere);
+        return OwnThread.run("cluster-start", () -> startHere(() -> false));
     }
 
     @Override
@@ -214,21 +233,26 @@ public final class NodeBuilder implements ClusterManager.Builder {
         return AsyncStart.of(this::startHere, !listeners.isEmpty());
     }
 
-    private ClusterManager startHere() {
+    private ClusterManager startHere(BooleanSupplier isCancelled) {
+        AddressWait wait = new AddressWait(host, addressTimeout, progress, isCancelled);
         Function<FixedConfig, NodeSettings> fixed = config;
-        EmbeddedClusterManager node = fixed != null ? startFixed(fixed) : startStored();
+        EmbeddedClusterManager node = fixed != null ? startFixed(fixed, wait) : startStored(wait);
         listeners.forEach(node::addListener);
         return node;
     }
 
-    private EmbeddedClusterManager startFixed(Function<FixedConfig, NodeSettings> fixed) {
+    private EmbeddedClusterManager startFixed(Function<FixedConfig, NodeSettings> fixed, AddressWait wait) {
         if (newCluster != null || request != null)
             throw new IllegalStateException("a node with a configuration cannot create or join a cluster; use either"
                     + " config, or createIfAbsent or joinIfAbsent");
         if (votes.isPresent() || !links.isEmpty() || joinAddress != null)
             throw new IllegalStateException("votes, links and the join address of a node with a configuration come from"
                     + " its node list; remove votes, link and joinAddress, or config");
-        NodeSettings settings = fixed.apply(new FixedConfig(nodeId, nodeName, host));
+        Supplier<NodeSettings> search = () -> fixed.apply(new FixedConfig(nodeId, nodeName, host));
+        NodeSettings settings = nodeId.isEmpty() && nodeName.isEmpty() ? wait.forNodeList(search) : search.get();
+        settings.config()
+                .node(settings.self())
+                .ifPresent(own -> wait.forOneOf(own.addresses().values()));
         settings.attributes(attributes);
         if (dataDir != null) settings.dataDir(dataDir);
         if (callbackExecutor != null) settings.callbackExecutor(callbackExecutor);
@@ -250,13 +274,16 @@ public final class NodeBuilder implements ClusterManager.Builder {
         }
     }
 
-    private EmbeddedClusterManager startStored() {
+    private EmbeddedClusterManager startStored(AddressWait wait) {
         NodeEnvironment environment = environment();
         StoppedNode stopped = stopped(environment);
+        if (!NodeDirectory.at(environment.dataDir()).isInCluster())
+            wait.forOneOf(links.stream().map(Link::address).toList());
         Ready ready = stopped.ready();
         for (String warning : ready.warnings()) LOG.warn("{}: {}", dataDir, warning);
         StoredNode stored = ready.node();
         for (String warning : stored.warnings(clock)) LOG.warn("{}", warning);
+        wait.forOneOf(stored.entry().addresses().values());
         EmbeddedClusterManager node = RunningNode.start(environment, stored);
         if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
         else if (!node.nodeStore().hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);

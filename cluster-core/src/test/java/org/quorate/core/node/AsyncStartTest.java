@@ -18,7 +18,7 @@ class AsyncStartTest {
         try (TestCluster cluster = TestCluster.start(1)) {
             ClusterManager node = cluster.node(1);
             CompletableFuture<ClusterManager> start = new CompletableFuture<>();
-            CompletableFuture<ClusterManager> started = AsyncStart.of(start::join, false);
+            CompletableFuture<ClusterManager> started = AsyncStart.of(isCancelled -> start.join(), false);
             assertThatThrownBy(() -> started.get(1, MILLISECONDS)).isInstanceOf(TimeoutException.class);
 
             start.complete(node);

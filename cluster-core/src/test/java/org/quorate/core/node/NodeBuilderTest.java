@@ -2,6 +2,7 @@ package org.quorate.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -33,6 +34,7 @@ import org.quorate.Member;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.NodeSetup;
+import org.quorate.Progress;
 import org.quorate.core.files.DirectoryLock;
 import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
@@ -118,6 +120,25 @@ class NodeBuilderTest {
                 assertThat(joined.store().list("certificates")).hasSize(8);
             }
         }
+    }
+
+    @Test
+    void theWaitForAnAddressEndsWithItsTimeoutOrItsCaller() {
+        CompletableFuture<Progress> waiting = new CompletableFuture<>();
+        ClusterManager.Builder elsewhere = node("apple", "192.0.2.7").createIfAbsent("orchard");
+        assertFails(Code.ADDRESS_NOT_LOCAL, elsewhere.awaitAddress(Duration.ofMillis(1))::start, "192.0.2.7");
+
+        CompletableFuture<Thread> starter = new CompletableFuture<>();
+        CompletableFuture<ClusterManager> start = elsewhere
+                .awaitAddress(Duration.ofDays(1))
+                .onProgress(step -> {
+                    starter.complete(Thread.currentThread());
+                    waiting.complete(step);
+                })
+                .startAsync();
+        assertThat(get(waiting).message()).contains("until this host has the address 192.0.2.7");
+        assertThat(start.cancel(false)).isTrue();
+        await().atMost(Duration.ofMinutes(1)).until(() -> !get(starter).isAlive());
     }
 
     @Test

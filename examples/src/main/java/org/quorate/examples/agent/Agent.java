@@ -3,6 +3,7 @@ package org.quorate.examples.agent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
+import org.quorate.Progress;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.StatusJson;
 
@@ -44,6 +46,9 @@ public final class Agent {
     private volatile CompletableFuture<ClusterManager> node = new CompletableFuture<>();
 
     private CompletableFuture<ClusterManager> starting = new CompletableFuture<>(); // guarded by this
+    /** What the start is waiting for; empty if it has not had to wait. */
+    private volatile String awaited = "";
+
     private @Nullable AdminSocket socket;
 
     /**
@@ -61,6 +66,7 @@ public final class Agent {
         this.events = events;
         this.commands = new AgentCommands(
                 () -> node,
+                () -> awaited,
                 Map.of(
                         "create",
                         this::setUp,
@@ -162,7 +168,11 @@ public final class Agent {
         CompletableFuture<ClusterManager> next = new CompletableFuture<>();
         node = next;
         if (Files.exists(confFile())) printState("JOINING", "the node is starting");
-        starting = nodes.get().startAsync();
+        awaited = "";
+        starting = nodes.get()
+                .awaitAddress(ChronoUnit.FOREVER.getDuration())
+                .onProgress(this::waiting)
+                .startAsync();
         AgentCommands.then(starting, (started, failure) -> {
             try {
                 if (failure == null) started(started);
@@ -173,6 +183,11 @@ public final class Agent {
             }
             if (failure != null && !isWithoutCluster(failure)) fail(failure);
         });
+    }
+
+    private void waiting(Progress step) {
+        awaited = step.message();
+        printState("JOINING", step.message());
     }
 
     private void started(ClusterManager started) {
@@ -233,15 +248,19 @@ public final class Agent {
     /** Removes the node from its cluster. Then the agent waits for another one. */
     private void leave(ClusterManager leaving, AdminRequest request, ChangeOptions options) {
         AgentCommands.then(leaving.admin().with(options).leave(), (report, failure) -> {
-            if (failure == null) request.succeed(ChangeCommands.json(report));
-            else request.fail(failure);
-            if (options.isDryRun()) return;
-            if (failure == null)
-                left(new ClusterException(
-                        Code.NOT_IN_CLUSTER,
-                        "the node has left its cluster; create one with 'quorate create' or join one with"
-                                + " 'quorate add'"));
-            else if (leaving.whenClosed().isDone()) fail(failure); // its files are still there
+            if (failure != null) {
+                request.fail(failure);
+                if (!options.isDryRun() && leaving.whenClosed().isDone()) fail(failure); // its files are still there
+                return;
+            }
+            ClusterException gone = new ClusterException(
+                    Code.NOT_IN_CLUSTER,
+                    "the node has left its cluster; create one with 'quorate create' or join one with"
+                            + " 'quorate add'");
+            // First, because the client's next request can follow the answer at once.
+            if (!options.isDryRun()) node = CompletableFuture.failedFuture(gone);
+            request.succeed(ChangeCommands.json(report));
+            if (!options.isDryRun()) left(gone);
         });
     }
 
@@ -294,6 +313,7 @@ public final class Agent {
             last = starting;
         }
         try {
+            if (!awaited.isEmpty() && last.cancel(false)) return; // closes the node if it starts just now
             last.get(START_SECONDS, TimeUnit.SECONDS).close();
         } catch (TimeoutException slow) {
             last.cancel(false); // closes the node when it has started

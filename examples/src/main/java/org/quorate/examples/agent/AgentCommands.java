@@ -40,13 +40,19 @@ public final class AgentCommands {
     private static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ON_NODE = onNode();
 
     private final Supplier<CompletableFuture<ClusterManager>> node;
+    private final Supplier<String> awaited;
     private final Map<String, Consumer<AdminRequest>> commands = new TreeMap<>();
 
     /**
      * @param node returns the node: incomplete while it is starting, failed while there is no cluster
+     * @param awaited returns what a starting node is waiting for; empty if nothing
      * @param further commands of the agent itself
      */
-    AgentCommands(Supplier<CompletableFuture<ClusterManager>> node, Map<String, Consumer<AdminRequest>> further) {
+    AgentCommands(
+            Supplier<CompletableFuture<ClusterManager>> node,
+            Supplier<String> awaited,
+            Map<String, Consumer<AdminRequest>> further) {
+        this.awaited = awaited;
         this.node = node;
         ON_NODE.forEach((name, command) -> commands.put(name, request -> whenStarted(request, command)));
         commands.put("await-quorum", this::awaitQuorum);
@@ -85,6 +91,7 @@ public final class AgentCommands {
         CompletableFuture<ClusterManager> node = CompletableFuture.completedFuture(running);
         return new AgentCommands(
                 () -> node,
+                () -> "",
                 Map.of(
                         "leave",
                         r -> r.answer(
@@ -136,7 +143,8 @@ public final class AgentCommands {
     void whenStarted(AdminRequest request, BiConsumer<ClusterManager, AdminRequest> command) {
         then(node.get().copy().orTimeout(MAX_START_MILLIS, TimeUnit.MILLISECONDS), (started, failure) -> {
             if (failure != null) {
-                if (isTimeout(failure)) request.fail("the node is still starting; try again later");
+                if (isTimeout(failure))
+                    request.fail(awaited.get().isEmpty() ? "the node is still starting; try again later" : starting());
                 else request.fail(failure);
                 return;
             }
@@ -174,10 +182,15 @@ public final class AgentCommands {
         return request.body().text("format").orElse("json").equals("text");
     }
 
+    private String starting() {
+        String what = awaited.get();
+        return what.isEmpty() ? "the node is starting" : "the node is " + what;
+    }
+
     /** Also answers if no node is running. */
     private void status(AdminRequest request) {
         CompletableFuture<ClusterManager> present = node.get();
-        if (!present.isDone()) request.succeed(StatusJson.notRunning("STARTING", "the node is starting"));
+        if (!present.isDone()) request.succeed(StatusJson.notRunning("STARTING", starting()));
         else
             then(present, (running, failure) -> {
                 if (failure != null) request.succeed(StatusJson.notRunning("STANDALONE", Failures.message(failure)));
@@ -248,7 +261,7 @@ public final class AgentCommands {
                 .handle((running, failure) -> failure == null
                         ? running.readiness()
                         : new Readiness(false, "Not ready: " + Failures.message(failure)))
-                .getNow(new Readiness(false, "Not ready: the node is starting."));
+                .getNow(new Readiness(false, "Not ready: " + starting() + "."));
     }
 
     /** Waits for the start of the node and then for an event, and withdraws that request after the timeout. */

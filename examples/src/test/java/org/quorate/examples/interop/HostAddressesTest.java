@@ -1,6 +1,7 @@
 package org.quorate.examples.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.interop.ClusterLayout;
 import org.quorate.interop.CommandResult;
 import org.quorate.interop.CorosyncCluster;
@@ -90,6 +93,22 @@ class HostAddressesTest {
             pear.awaitMembers(MixedRing.SOON, 1, 2);
             assertThat(pear.process().tail())
                     .contains("the system is still checking", "fd77:0:0:0:0:0:0:2 port 5405 is now in use");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAgentWaitsForItsOnlyAddress(boolean hasFixedList) {
+        try (CorosyncCluster cluster =
+                CorosyncCluster.start(ClusterLayout.of(1).withLinks(1).withDaemons())) {
+            if (!hasFixedList) quorate(cluster, 1, "create", "orchard", "--node-name", "apple", "--link0", "10.77.0.1");
+            cluster.in(1, "ip", "address", "del", "10.77.0.1/24", "dev", "eth0").outputOrFail("ip");
+            JvmNode apple = hasFixedList ? JvmNode.start(cluster, 1) : JvmNode.ofDirectory(cluster, 1);
+            await().atMost(MixedRing.SOON).until(() -> apple.process().tail().contains("waiting until this host has"));
+            assertThat(quorate(cluster, 1, "status", "--json")).contains("STARTING", "waiting until this host has");
+
+            cluster.in(1, "ip", "address", "add", "10.77.0.1/24", "dev", "eth0").outputOrFail("ip");
+            assertThat(apple.awaitMembers(MixedRing.SOON, 1).quorate()).isTrue();
         }
     }
 

@@ -1,0 +1,98 @@
+package org.quorate.core.node;
+
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Progress;
+import org.quorate.core.config.LocalHost;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the start of a node until its host has one of its addresses, as when DHCP is slow. If the time is up, the start
+ * goes on and reports what is wrong. Used once, by one thread.
+ */
+final class AddressWait {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressWait.class);
+    private static final long PERIOD_NANOS = 250_000_000L;
+
+    private final LocalHost host;
+    private final long timeoutNanos;
+    private final Consumer<Progress> progress;
+    private final BooleanSupplier isCancelled;
+    private final long beganNanos = System.nanoTime();
+    private String reported = "";
+
+    /** The wait ends with an exception when the start {@code isCancelled}. */
+    AddressWait(LocalHost host, Duration timeout, Consumer<Progress> progress, BooleanSupplier isCancelled) {
+        this.host = host;
+        this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+        this.progress = progress;
+        this.isCancelled = isCancelled;
+    }
+
+    /** Waits until one of the node's addresses or host names belongs to this host. */
+    void forOneOf(Collection<String> addresses) {
+        while (timeoutNanos > 0 && !addresses.isEmpty() && isMissing(addresses))
+            if (!pause("waiting until this host has the address " + String.join(" or ", addresses)
+                    + "; bring the interface up, or correct the address of this node")) return;
+    }
+
+    /** Repeats a search for this host in the node list while the host has no address by which it could be found. */
+    <T> T forNodeList(Supplier<T> search) {
+        while (true) {
+            try {
+                return search.get();
+            } catch (ClusterException failed) {
+                if (failed.code() != Code.NODE_NOT_LISTED
+                        || hasNetwork()
+                        || !pause("waiting until this host has an address. " + failed.getMessage())) throw failed;
+            }
+        }
+    }
+
+    private boolean isMissing(Collection<String> names) {
+        List<InetAddress> addresses =
+                names.stream().flatMap(name -> host.resolve(name).stream()).toList();
+        if (addresses.isEmpty()) return !hasNetwork();
+        return addresses.stream()
+                .noneMatch(each -> canBind(each) || host.addresses().contains(each));
+    }
+
+    private boolean hasNetwork() {
+        return host.addresses().stream().anyMatch(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress());
+    }
+
+    private static boolean canBind(InetAddress address) {
+        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(address, 0))) {
+            return socket.isBound();
+        } catch (SocketException failed) {
+            return !(failed instanceof BindException); // the start explains other failures
+        }
+    }
+
+    /** Returns false if the time is up. */
+    private boolean pause(String why) {
+        if (System.nanoTime() - beganNanos >= timeoutNanos) return false;
+        if (!why.equals(reported)) {
+            reported = why;
+            LOG.warn("{}", why);
+            progress.accept(new Progress("AWAITING_ADDRESS", why, 0));
+        }
+        LockSupport.parkNanos(PERIOD_NANOS);
+        if (isCancelled.getAsBoolean()) throw new ClusterException(Code.CLOSED, "the start was cancelled");
+        return true;
+    }
+}
