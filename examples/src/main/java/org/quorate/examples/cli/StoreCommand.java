@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.quorate.Transaction;
+import org.quorate.examples.Printable;
 import org.quorate.examples.agent.AdminClient;
 import org.quorate.examples.agent.Failures;
 import org.quorate.examples.json.JsonObject;
@@ -55,6 +56,7 @@ final class StoreCommand extends CommandGroup {
             System.out.flush();
         } else if (entry.has("text")) {
             String text = entry.text("text").orElse("");
+            if (Terminal.showsOutput()) text = Printable.lines(text);
             if (text.endsWith("\n")) out().print(text);
             else out().println(text);
             out().flush();

@@ -222,6 +222,15 @@ class StandInTest {
     }
 
     @Test
+    void aValueIsEscapedOnlyOnATerminal() throws Exception {
+        agent.node().store().put("clear", "\u001B[2J".getBytes(ISO_8859_1)).join();
+        assertThat(run("""
+                "$@" store get clear
+                SHELL=$BASH script -qc "$(printf '%q ' "$@") store get clear" /dev/null
+                """)).isEqualTo("\u001B[2J\n\\u001B[2J\r\n");
+    }
+
+    @Test
     void outputThatCannotBeWrittenIsAnError() throws Exception {
         agent.node().store().put("certificate", new byte[] {1}).join();
         assertThat(run("""
