@@ -79,10 +79,11 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (info == null && member == null) throw wrongUsage("Missing HOST or --info TEXT: the cluster to join");
+        if ((info == null || info.isEmpty()) && (member == null || member.isBlank()))
+            throw wrongUsage("Missing HOST or --info TEXT: the cluster to join");
         JsonObject request = node.addTo(new JsonObject())
                 .put("command", "join")
-                .put("address", member == null ? "" : member)
+                .put("address", member == null ? "" : member.strip())
                 .put("info", info == null ? "" : info)
                 .put("fingerprint", Pasted.fingerprint(fingerprint))
                 .put("force", force);

@@ -31,7 +31,7 @@ final class LinkCommand extends CommandGroup {
                     Map<String, String> addresses) {
         List<JsonObject> all = new ArrayList<>();
         addresses.forEach(
-                (node, address) -> all.add(new JsonObject().put("node", node).put("address", address)));
+                (node, address) -> all.add(new JsonObject().put("node", node).put("address", address.strip())));
         return options.send(this, request("add", link).put("addresses", all));
     }
 
@@ -41,7 +41,7 @@ final class LinkCommand extends CommandGroup {
             @Parameters(index = "0", paramLabel = "LINK", description = NUMBER) int link,
             @Parameters(index = "1", paramLabel = "NODE", description = "name of the node") String node,
             @Parameters(index = "2", paramLabel = "ADDR", description = "its new address") String address) {
-        return options.send(this, request("change", link).put("node", node).put("address", address));
+        return options.send(this, request("change", link).put("node", node).put("address", address.strip()));
     }
 
     @Command(name = "remove", description = "Removes a link. The last link cannot be removed.")

@@ -91,8 +91,8 @@ final class NodeOptions {
         JsonObject link = new JsonObject().put("link", number);
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
-            String key = equals < 0 ? "address" : part.substring(0, equals);
-            String value = part.substring(equals + 1);
+            String key = equals < 0 ? "address" : part.substring(0, equals).strip();
+            String value = part.substring(equals + 1).strip();
             if (link.has(key)) throw invalid(number, text, "contains the " + key + " twice");
             switch (key) {
                 case "address" -> link.put("address", value);

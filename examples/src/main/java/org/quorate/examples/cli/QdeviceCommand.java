@@ -77,7 +77,7 @@ final class QdeviceCommand extends CommandGroup {
                     != 1)
                 throw wrongUsage("Give one of --token, --token-file, --certificates and --plaintext;"
                         + " 'quorate qnetd token CLUSTER' on the arbiter prints a token");
-            request.put("command", "qdevice setup").put("host", host).put("plaintext", plaintext);
+            request.put("command", "qdevice setup").put("host", host.strip()).put("plaintext", plaintext);
             if (token != null) request.put("token", token);
             if (tokenFile != null) request.put("token", SecretFile.token(tokenFile));
             if (certificates != null)

@@ -12,7 +12,7 @@ final class TimeArgument implements ITypeConverter<Duration> {
 
     @Override
     public Duration convert(String text) {
-        Matcher time = TIME.matcher(text);
+        Matcher time = TIME.matcher(text.strip());
         if (!time.matches())
             throw new TypeConversionException("'" + text + "' is not a time such as 500ms, 30s, 10m or 2h");
         long amount = Long.parseLong(time.group(1));

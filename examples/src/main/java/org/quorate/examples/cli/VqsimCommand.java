@@ -73,6 +73,7 @@ final class VqsimCommand extends QuorateCommand implements Callable<Integer> {
                 if (out.checkError()) return; // also flushes
                 String line = commands.readLine();
                 if (line == null) return;
+                line = line.replace("\uFEFF", ""); // the byte order mark of a saved script
                 if (!terminal) out.println(line);
                 if (!session.command(line)) return;
             }

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ClusterManager;
 import org.quorate.examples.LoopbackAddress;
+import org.quorate.examples.json.JsonObject;
 
 /** Secrets are read as people save and paste them, or refused with the reason. */
 @Timeout(180)
@@ -75,6 +76,14 @@ class SavedSecretsTest {
                 "\n \u201C" + TOKEN.replace('-', '\u2011').replace("mnpqr", "mn\r\n\u200Bpqr") + "\u201D\u00A0\n";
         assertThat(SecretFile.token(save(mailed))).isEqualTo(TOKEN);
         assertThat(new Pasted().convert(mailed)).isEqualTo(TOKEN);
+    }
+
+    @Test
+    void blanksAroundATimeOrAnAddressAreIgnored() {
+        assertThat(new TimeArgument().convert(" 30s\r")).isEqualTo(Duration.ofSeconds(30));
+        NodeOptions options = new NodeOptions();
+        options.link0("10.77.0.1 , priority=5\r");
+        assertThat(options.addTo(new JsonObject()).toString()).contains("\"address\":\"10.77.0.1\",\"priority\":5");
     }
 
     @Test
