@@ -94,6 +94,7 @@ public final class LeaseDriver {
 
     /** The replica is replaced, and forgets its commands. */
     void abandon() {
+        setWritable(false);
         for (long each : List.copyOf(submitted)) decided(each, Optional.empty());
     }
 
@@ -106,14 +107,16 @@ public final class LeaseDriver {
         }
         if (!engine.hasStanding(isServing, group.isQuorate()))
             note(new LeaseInput.Standing(isServing, group.isQuorate()));
-        if (isWritable != (isServing && group.isQuorate())) {
-            isWritable = !isWritable;
-            interruptedAt = isWritable ? Optional.empty() : Optional.of(clock.instant());
-        }
+        setWritable(isServing && group.isQuorate());
         proceed();
     }
 
-    /** Returns when the replica stopped serving or the node lost quorum; empty if neither is the case. */
+    private void setWritable(boolean now) {
+        if (isWritable && !now) interruptedAt = Optional.of(clock.instant());
+        isWritable = now;
+    }
+
+    /** Returns when the replica last stopped serving or the node last lost quorum; empty if never. */
     Optional<Instant> interruptedAt() {
         return interruptedAt;
     }
