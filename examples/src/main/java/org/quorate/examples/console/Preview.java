@@ -59,15 +59,30 @@ final class Preview {
                         ? fields.number("votes").orElse(0)
                         : node.votes();
         return Optional.of("Votes of the nodes: " + present(status, NodeConfig::votes) + " are present now, "
-                + present(status, after) + " afterwards.");
+                + present(status, after) + " afterwards."
+                + (command.equals("delnode") && needsLowerVotes(status, after)
+                        ? " The change restores the expected votes, so quorum is lost until you lower them again."
+                        : ""));
+    }
+
+    private static boolean needsLowerVotes(ClusterStatus status, ToLongFunction<NodeConfig> after) {
+        List<NodeConfig> nodes = status.config().nodes();
+        boolean areLowered = status.quorum().expectedVotes()
+                < nodes.stream().mapToLong(NodeConfig::votes).sum();
+        return areLowered
+                && 2 * presentVotes(status, after)
+                        <= nodes.stream().mapToLong(after).sum();
     }
 
     private static String present(ClusterStatus status, ToLongFunction<NodeConfig> votes) {
-        List<NodeConfig> nodes = status.config().nodes();
-        long present = nodes.stream()
+        return presentVotes(status, votes) + " of "
+                + status.config().nodes().stream().mapToLong(votes).sum();
+    }
+
+    private static long presentVotes(ClusterStatus status, ToLongFunction<NodeConfig> votes) {
+        return status.config().nodes().stream()
                 .filter(node -> status.view().member(node.id()).isPresent())
                 .mapToLong(votes)
                 .sum();
-        return present + " of " + nodes.stream().mapToLong(votes).sum();
     }
 }

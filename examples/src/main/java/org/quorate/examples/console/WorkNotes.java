@@ -35,10 +35,11 @@ final class WorkNotes {
     static List<JsonObject> remedies(StoreHealth store) {
         if (!store.lacksMajority())
             return List.of(note(Severity.INFO, "Check the store", store.remedy().orElse("")));
+        String wayBack = store.wayBack();
         return List.of(
                 note(
                         Severity.INFO,
-                        "Start or reconnect " + store.awayNames(),
+                        Character.toUpperCase(wayBack.charAt(0)) + wayBack.substring(1),
                         "the store needs a majority of its replicas, whatever the votes; then nothing is lost"),
                 note(
                                 Severity.WARN,

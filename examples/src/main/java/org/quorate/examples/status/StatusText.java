@@ -58,8 +58,7 @@ public final class StatusText {
         field(out, "Transport:", status.transport());
         field(out, "Secure auth:", status.isSecure() ? "on" : "off");
         if (status.self().version().isPresent()) field(out, "Software:", versions(status));
-        for (Map.Entry<String, String> each : more)
-            field(out, each.getKey(), each.getValue().replaceAll("\\p{C}+", " "));
+        for (Map.Entry<String, String> each : more) field(out, each.getKey(), Printable.line(each.getValue()));
         out.append('\n');
 
         heading(out, "Quorum information");

@@ -52,8 +52,14 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
                 .toList();
     }
 
-    /** Returns the names of the nodes whose replicas are away. */
-    public String awayNames() {
+    /** Returns how the replicas that are away can return, which loses nothing. */
+    public String wayBack() {
+        boolean areMembers =
+                away().stream().allMatch(id -> cluster.view().member(id).isPresent());
+        return (areMembers ? "check the disk and the log of " : "start or reconnect ") + awayNames();
+    }
+
+    private String awayNames() {
         return away().stream()
                 .map(id ->
                         cluster.config().node(id).map(NodeConfig::displayName).orElse("node " + id))
@@ -65,7 +71,7 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
         if (store.isWritable()) return Optional.empty();
         boolean isQuorate = cluster.quorum().isQuorate();
         if (lacksMajority())
-            return Optional.of("start or reconnect " + awayNames() + "; if their data is lost for good, "
+            return Optional.of(wayBack() + "; if their data is lost for good, "
                     + (isQuorate ? "" : "restore quorum and ")
                     + "run 'quorate store continue' on the remaining node with the highest version");
         if (state() == State.ABSENT)

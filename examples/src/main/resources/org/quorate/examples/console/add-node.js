@@ -16,8 +16,8 @@ export function addNode() {
   });
   openDialog('Add a node', (close) => html`<div class="body">
       <p>
-        Open the console of the new machine and paste both under “Join a cluster”. Its SSH tunnel needs another local
-        port than this one, such as <code>ssh -L 5481:127.0.0.1:5480</code>; put that port into its link, too.
+        Open the console of the new machine and paste both under “Join a cluster”. Its SSH tunnel needs another
+        local port than this one, such as <code>ssh -L 5481:127.0.0.1:5480</code>; put that port into its link.
       </p>
       ${when(model.token, () => invitation(model))} ${problemNotes(model.problem)}
     </div>

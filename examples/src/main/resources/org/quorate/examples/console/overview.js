@@ -31,7 +31,9 @@ export function overviewPage() {
 }
 
 function attention({ severity, title, since, detail, nodeId, page }) {
-  const text = html`<b>${title}${since ? ` since ${moment(since)}` : ''}.</b> ${sentence(detail)}`;
+  const isService = page === 'locks'; // its detail may begin with its name, which must keep its case
+  const head = `${title}${since ? ` since ${moment(since)}` : ''}${isService ? ':' : '.'}`;
+  const text = html`<b>${head}</b> ${isService ? detail : sentence(detail)}`;
   if (page) return note(severity, text, html`<a class="text" href="#${page}">Details</a>`);
   return note(severity, text, when(nodeId, () => button('Details', () => showNode(nodeId), 'text')));
 }

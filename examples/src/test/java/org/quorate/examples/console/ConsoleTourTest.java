@@ -128,7 +128,7 @@ class ConsoleTourTest {
 
             plum.kill();
             pear.signal("STOP");
-            browser.sees("its process has exited");
+            browser.sees("Its process has exited");
             shoot("read-only-no-quorum", "How to get quorum back");
             browser.press("Lower expected votes…").type("typed", "they are off").press("Lower expected votes");
             shoot("read-only-overview", "How to make the store writable");
@@ -147,8 +147,9 @@ class ConsoleTourTest {
             browser.press("Remove from the cluster");
             shoot("read-only-continue", "can only be removed from a writable store");
             browser.type("typed", "their data is lost").press("Continue the store");
-            browser.sees("Remove plum for good").type("typed", "plum");
+            browser.sees("Remove plum for good", "until you lower them again").type("typed", "plum");
             apply(3);
+            browser.press("Lower expected votes…").type("typed", "they are off").press("Lower expected votes");
             browser.press("Details and actions for pear").press("Remove from the cluster");
             browser.type("typed", "pear is off")
                     .press("Remove with force")
@@ -220,7 +221,7 @@ class ConsoleTourTest {
         apple.signal("STOP");
         shoot("no-answer", "No answer for");
         apple.signal("CONT");
-        browser.sees("Quorate", "Live").press("Log out");
+        browser.sees("The store is read-only", "Live").press("Log out");
         shoot("login", "Login link");
     }
 
