@@ -200,6 +200,30 @@ class LockCommandsTest {
     }
 
     @Test
+    void aClientThatGoesAwayWhileItWaitsLeavesTheQueue() throws IOException {
+        try (Lease lease = agent.node().locks().acquire("left").join();
+                GuardedCommand command = GuardedCommand.prepare(new StubbornJob(temp).command())) {
+            try (AdminClient client = AdminClient.connect(dataDir)) {
+                client.send(
+                        new JsonObject()
+                                .put("command", "lock")
+                                .put("name", lease.name())
+                                .put("job", command.job().id()),
+                        LIMIT);
+                awaitWaiting(lease.name(), 1);
+            }
+            awaitWaiting(lease.name(), 0);
+        }
+    }
+
+    private static void awaitWaiting(String name, int requests) {
+        await().atMost(LIMIT)
+                .until(() -> agent.node().locks().status().get().locks().stream()
+                        .anyMatch(lock ->
+                                lock.name().equals(name) && lock.waiting().size() == requests));
+    }
+
+    @Test
     void aNewAgentKillsTheJobsOfTheFormerOne() throws IOException {
         StubbornJob job = new StubbornJob(temp);
         try (GuardedCommand command = GuardedCommand.prepare(job.command())) {
