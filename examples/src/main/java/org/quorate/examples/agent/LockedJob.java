@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -166,6 +167,8 @@ final class LockedJob {
             return (wait.isEmpty() ? lease : lease.orTimeout(wait.getAsLong(), TimeUnit.MILLISECONDS)).join();
         } catch (CompletionException failure) {
             throw failure.getCause() instanceof TimeoutException ? notAcquired() : failure;
+        } catch (CancellationException gone) {
+            throw new AdminException("the client has stopped waiting for the lock \"" + name + '"', gone);
         }
     }
 
