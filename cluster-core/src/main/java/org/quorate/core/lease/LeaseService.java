@@ -280,7 +280,7 @@ public final class LeaseService implements NodeLeases, LockService {
 
     @Override
     public boolean hasRequests() {
-        return leases.hasRequests();
+        return leases.hasRequests() || !campaigns.isEmpty(); // a campaign has no request between two terms
     }
 
     @Override
