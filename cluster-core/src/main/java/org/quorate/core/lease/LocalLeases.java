@@ -117,10 +117,11 @@ final class LocalLeases implements LocalLease.Owner {
         queries.unlessDone(
                 future,
                 ClusterStore.DEFAULT_TIMEOUT,
-                () -> future.completeExceptionally(new ClusterException(
-                        Code.READ_ONLY,
-                        what + " after " + ClusterStore.DEFAULT_TIMEOUT.toSeconds()
-                                + " s; see 'quorate store status'")));
+                () -> future.completeExceptionally(
+                        new ClusterException(
+                                Code.READ_ONLY,
+                                what + " after " + ClusterStore.DEFAULT_TIMEOUT.toSeconds()
+                                        + " s; see 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'")));
     }
 
     @Override

@@ -106,10 +106,11 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     public List<Problem> check(JoinRequest request) {
         List<Problem> findings = new ArrayList<>();
         if (!isCurrent())
-            findings.add(Problem.error(
-                    Code.NO_QUORUM,
-                    "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
-                            + " 'quorate status' and 'quorate store status'"));
+            findings.add(
+                    Problem.error(
+                            Code.NO_QUORUM,
+                            "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
+                                    + " 'quorate status' and 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'"));
         if (request.force()) online(request.name()).ifPresent(findings::add);
         findings.addAll(RequestedAddition.of(
                         CorosyncConf.parse(conf(), "corosync.conf").tree(),

@@ -243,9 +243,7 @@ final class ConfigChange {
             return CommittedConfig.in(cluster.latest(timeout));
         } catch (ClusterException readOnly) {
             if (readOnly.code() != Code.READ_ONLY) throw readOnly;
-            throw refused(
-                    Kind.NOT_READY,
-                    "the configuration cannot be changed, because the store is read-only: " + readOnly.getMessage());
+            throw refused(Kind.NOT_READY, "the configuration is in the store, and " + readOnly.getMessage());
         }
     }
 

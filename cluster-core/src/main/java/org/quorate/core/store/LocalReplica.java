@@ -1,13 +1,16 @@
 package org.quorate.core.store;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.StoreReplica;
 import org.quorate.StoreStatus;
@@ -208,8 +211,14 @@ final class LocalReplica {
     StoreStatus status() {
         StatusSnapshot status = running == null
                 ? StatusSnapshot.replaced(history.newest(), disk.problem())
-                : StatusSnapshot.of(running.engine.status(), history.newest(), disk.problem());
+                : StatusSnapshot.of(running.engine.status(this::names), history.newest(), disk.problem());
         return status.interruptedAt(leases.interruptedAt());
+    }
+
+    private String names(Collection<NodeId> nodes) {
+        return nodes.stream()
+                .map(id -> group.config().node(id).map(NodeConfig::displayName).orElse("node " + id))
+                .collect(Collectors.joining(", "));
     }
 
     private final class Host implements ReplicaDriver.Host {

@@ -50,7 +50,7 @@ final class StoreRequests {
 
     /**
      * @param engine accepts inputs on any thread
-     * @param problem returns why the store is not writable
+     * @param problem returns why the store does not answer, as a clause
      */
     StoreRequests(Consumer<ReplicaInput> engine, Callbacks callbacks, Clock clock, Supplier<String> problem) {
         this.engine = engine;
@@ -145,7 +145,7 @@ final class StoreRequests {
         String present = problem.get();
         if (failure == Failure.UNKNOWN) {
             CompletableFuture<Commit> later = new CompletableFuture<>();
-            String message = "the timeout has expired, and it is not known yet whether the change was made: " + present;
+            String message = "it is not known yet whether the change was made, because " + present;
             UnknownOutcomeException unknown = new UnknownOutcomeException(message, future(later, made -> made));
             CompletableFuture<Commit> reply = waiting.replace(ticket, later);
             if (reply != null) callbacks.postAlways(() -> reply.completeExceptionally(unknown));
@@ -155,7 +155,7 @@ final class StoreRequests {
                     Code.OUTCOME_UNKNOWN,
                     "this node was away while the change was decided; read the entries to see whether it was made");
         } else {
-            fail(ticket, Code.READ_ONLY, "the timeout has expired, and nothing was changed: " + present);
+            fail(ticket, Code.READ_ONLY, "nothing was changed, because " + present);
         }
     }
 

@@ -13,6 +13,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
 import org.quorate.NodeId;
 import org.quorate.Registration;
+import org.quorate.StoreStatus;
 import org.quorate.core.runtime.Callbacks;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeStore;
@@ -111,9 +112,12 @@ public final class StoreService implements NodeStore {
     }
 
     private String problem() {
-        return replica.isServing() && disk.problem().isEmpty()
-                ? "the cluster is busy"
-                : replica.status().message();
+        StoreStatus status = replica.status();
+        if (!status.isWritable())
+            return status.message().replaceFirst("^The ", "the ").replaceFirst("\\.$", "");
+        return disk.problem().isEmpty()
+                ? "the cluster is too busy to answer in time"
+                : "this node " + disk.problem() + "; free space, or check the disk and the permissions";
     }
 
     @Override

@@ -76,7 +76,8 @@ class DamagedNodeTest {
         try (TestCluster cluster =
                 TestCluster.start(2, (number, builder) -> builder.dataDir(two.resolve("" + number)))) {
             ClusterStore replaced = cluster.node(1).store();
-            await().until(() -> replaced.status().join().message().contains("nodes [1] are new"));
+            String isNew = "the replicas of " + cluster.node(1).self().name() + " are new";
+            await().until(() -> replaced.status().join().message().contains(isNew));
 
             assertThatThrownBy(() -> replaced.admin().continueAlone().join()).hasMessageContaining("no replica");
             cluster.node(2).store().admin().continueAlone().join();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,7 +184,8 @@ class StoreServiceTest {
             assertThat(alone.get("a").map(StoreEntry::text)).hasValue("1");
             StoreStatus status = alone.status().join();
             assertThat(status.isWritable()).isFalse();
-            assertThat(status.message()).contains("no majority of the replicas is connected");
+            assertThat(status.message())
+                    .contains("no majority of the replicas is connected", "'quorate store continue'");
             assertThat(status.replicas())
                     .extracting(StoreReplica::state)
                     .containsExactly(State.AWAY, State.AWAY, State.WAITING);
@@ -303,6 +305,23 @@ class StoreServiceTest {
             cluster.kill(3);
             assertThat(store.status().join().replicas()).contains(new StoreReplica(NodeId.of(2), true, State.AWAY));
             cluster.node(1).quorumOverrides().setExpectedVotes(1).join();
+            String missing = cluster.node(1)
+                    .status()
+                    .join()
+                    .config()
+                    .node(NodeId.of(2))
+                    .orElseThrow()
+                    .displayName();
+            assertThatThrownBy(() -> store.withTimeout(Duration.ofMillis(50))
+                            .put("b", "1")
+                            .join())
+                    .cause()
+                    .message()
+                    .startsWith("nothing was changed, because the store is read-only: ")
+                    .containsOnlyOnce("read-only");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(store.status().join().message())
+                            .contains("those of " + missing, "'quorate store continue'"));
             StoreStatus continued = store.admin().continueAlone().join();
             assertThat(continued.isWritable()).as(continued.message()).isTrue();
             store.put("b", "2").join();

@@ -96,7 +96,9 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
 
     /** Returns why the store is not writable, as the store itself explains it. */
     public String reason() {
-        return store.message().replaceFirst("^The store is read-only: ", "").replaceFirst("\\.$", "");
+        String reason =
+                store.message().replaceFirst("^The store is read-only: ", "").replaceFirst("\\.$", "");
+        return lacksMajority() ? reason.replaceFirst("; start these nodes[^.]*", "") : reason; // that is the remedy
     }
 
     JsonObject json() {

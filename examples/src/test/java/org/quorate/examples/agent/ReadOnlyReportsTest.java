@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
 import org.quorate.Lease;
 import org.quorate.NodeId;
@@ -25,6 +27,18 @@ class ReadOnlyReportsTest {
         return ask(node, command, new JsonObject().put("format", "text"))
                 .text("text")
                 .orElseThrow();
+    }
+
+    @Test
+    void anExportWarnsThatItMayNotBeCurrent(@TempDir Path temp) {
+        try (TestCluster cluster = TestCluster.start(2)) {
+            cluster.node(1).store().put("limit", "500").join();
+            cluster.kill(2);
+            Path file = temp.resolve("backup.db");
+            JsonObject report = ask(cluster.node(1), "store export", new JsonObject().put("file", file.toString()));
+            assertThat(report.toString()).contains("\"current\":false", "may not be current");
+            assertThat(file).isNotEmptyFile();
+        }
     }
 
     @Test

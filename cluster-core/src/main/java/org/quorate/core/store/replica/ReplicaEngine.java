@@ -1,5 +1,6 @@
 package org.quorate.core.store.replica;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
@@ -121,7 +123,12 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
 
     /** Returns what this replica knows about the store. */
     public ReplicaStatus status() {
-        return ReplicaStatus.of(replica, session);
+        return status(nodes -> "nodes " + nodes);
+    }
+
+    /** Same, with other {@code names} for nodes than their ids. */
+    public ReplicaStatus status(Function<Collection<NodeId>, String> names) {
+        return ReplicaStatus.of(replica, session, names);
     }
 
     /** Returns the number of messages that were ignored because they were malformed or impossible. */

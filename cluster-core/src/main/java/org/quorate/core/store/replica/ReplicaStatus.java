@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
@@ -24,14 +25,17 @@ import org.quorate.StoreReplica.State;
  * @param replicas all known replicas in the order of their nodes
  */
 public record ReplicaStatus(UUID store, boolean isWritable, String problem, List<StoreReplica> replicas) {
-    private static final String CONTINUE = "run \"store continue\" on the node with the highest version";
-    private static final String START_OR_CONTINUE = "; start these nodes, or if their data is lost, " + CONTINUE;
+    private static final String CONTINUE = "run 'quorate store continue' on the node with the highest version";
+    private static final String START_OR_CONTINUE =
+            "; start these nodes, or if their data is lost for good, " + CONTINUE;
 
-    static ReplicaStatus of(Replica replica, @Nullable ViewSession session) {
+    static ReplicaStatus of(
+            Replica replica, @Nullable ViewSession session, Function<Collection<NodeId>, String> names) {
         boolean isWritable = session != null && session.isServing() && replica.requests.isAllowed();
         UUID store = session == null ? replica.log.store() : session.store();
         List<StoreReplica> replicas = replicas(replica, session);
-        return new ReplicaStatus(store, isWritable, isWritable ? "" : problem(replica, session, replicas), replicas);
+        return new ReplicaStatus(
+                store, isWritable, isWritable ? "" : problem(replica, session, replicas, names), replicas);
     }
 
     private static List<StoreReplica> replicas(Replica replica, @Nullable ViewSession session) {
@@ -60,18 +64,22 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
         return agreement.isInStep(replica) ? State.CURRENT : State.CATCHING_UP;
     }
 
-    private static String problem(Replica replica, @Nullable ViewSession session, List<StoreReplica> replicas) {
+    private static String problem(
+            Replica replica,
+            @Nullable ViewSession session,
+            List<StoreReplica> replicas,
+            Function<Collection<NodeId>, String> names) {
         if (session == null)
             return replica.log.isBusy()
                     ? "this node's disk is full or too slow"
                     : "this node is not connected to the other replicas";
         if (!session.problem().isEmpty()) return session.problem();
-        if (session.store().equals(DurableState.NO_STORE)) return withoutStore(replica, session);
-        if (session.isServing()) return "this node is not quorate";
+        if (session.store().equals(DurableState.NO_STORE)) return withoutStore(replica, session, names);
+        if (session.isServing()) return "this node is not quorate; see 'quorate quorum explain'";
         if (session.agreement().isStarted()) return "this node receives what it has missed";
         if (!session.otherStore().isEmpty()) return session.otherStore();
         if (!session.doubts().waiting().isEmpty() && !session.doubts().awaited().isEmpty())
-            return inDoubt(replica, session);
+            return inDoubt(replica, session, names);
         List<NodeId> away = replicas.stream()
                 .filter(each -> each.isVoter() && each.state() == State.AWAY)
                 .map(StoreReplica::node)
@@ -82,12 +90,14 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
                 .toList();
         List<NodeId> missing =
                 away.stream().filter(each -> !replaced.contains(each)).toList();
+        if (away.isEmpty()) return "the replicas are still comparing their logs";
         if (replaced.isEmpty())
-            return "no majority of the replicas is connected; those of nodes " + away + " are missing";
-        return "the replicas of nodes " + replaced + " are new, and the others are no majority"
+            return "no majority of the replicas is connected; those of " + names.apply(away) + " are missing"
+                    + START_OR_CONTINUE;
+        return "the replicas of " + names.apply(replaced) + " are new, and the others are no majority"
                 + (missing.isEmpty()
                         ? "; if the former data of these nodes is lost, " + CONTINUE
-                        : " without those of nodes " + missing + START_OR_CONTINUE);
+                        : " without those of " + names.apply(missing) + START_OR_CONTINUE);
     }
 
     /** Before an epoch, the voters are those of the newest log, which need not be that of this replica. */
@@ -103,21 +113,25 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
                 .voters();
     }
 
-    private static String withoutStore(Replica replica, ViewSession session) {
+    private static String withoutStore(
+            Replica replica, ViewSession session, Function<Collection<NodeId>, String> names) {
         Collection<NodeId> lost = session.doubts().waiting().values();
-        if (lost.isEmpty() && replica.log.doubt().isEmpty()) return "the cluster has no store yet";
+        if (lost.isEmpty() && replica.log.doubt().isEmpty())
+            return "the cluster has no store yet; start all nodes, or run 'quorate store create' if some cannot have a replica";
         String what = replica.log.doubt().isEmpty()
-                ? "the replicas of nodes " + new TreeSet<>(lost) + " are lost"
+                ? "the replicas of " + names.apply(new TreeSet<>(lost)) + " are lost"
                 : "this node's replica is lost (" + replica.log.doubt() + ")";
-        return what + ", and no connected node has another one; start a node that has, or else run \"store create\""
-                + " for an empty store and \"store import\" for a backup";
+        return what
+                + ", and no connected node has another one; start a node that has, or else run 'quorate store create'"
+                + " for an empty store and 'quorate store import' for a backup";
     }
 
-    private static String inDoubt(Replica replica, ViewSession session) {
+    private static String inDoubt(Replica replica, ViewSession session, Function<Collection<NodeId>, String> names) {
         String what = session.isHeldBack()
                 ? "this node's replica may have lost changes (" + replica.log.doubt() + ") and waits"
-                : "the replicas of nodes "
-                        + new TreeSet<>(session.doubts().waiting().values()) + " may have lost changes and wait";
-        return what + " for those of nodes " + session.doubts().awaited() + START_OR_CONTINUE;
+                : "the replicas of "
+                        + names.apply(new TreeSet<>(session.doubts().waiting().values()))
+                        + " may have lost changes and wait";
+        return what + " for those of " + names.apply(session.doubts().awaited()) + START_OR_CONTINUE;
     }
 }

@@ -134,7 +134,7 @@ final class ViewSession {
         if (store.equals(message.store())) return true;
         if (otherStore.isEmpty()) {
             otherStore = "node " + sender.node() + " has the store " + message.store() + ", but this node has " + store
-                    + "; run \"store reset\" on the node whose data are not needed";
+                    + "; run 'quorate store reset' on the node whose data are not needed";
             out.add(new Note(true, otherStore));
         }
         return false;
@@ -168,7 +168,7 @@ final class ViewSession {
                     true,
                     "the disk of node " + sender.node() + " has lost changes that it had confirmed: it had " + before
                             + ", and now ends with " + report.end() + "; check that disk, and after restoring a backup"
-                            + " or a virtual machine, run \"store reset\" there"));
+                            + " or a virtual machine, run 'quorate store reset' there"));
         if (!agreement.isStarted()) start(out);
         else if (isNew) bringIntoStep(report, out);
         compareData(out);
@@ -191,7 +191,10 @@ final class ViewSession {
     }
 
     private void stopAsCopy(NodeId other, Effects<ReplicaEffect> out) {
-        stop("this node has a copy of the store's file of node " + other + "; run \"store reset\" on this node", out);
+        stop(
+                "this node has a copy of the store's file of node " + other
+                        + "; run 'quorate store reset' on this node",
+                out);
     }
 
     private void startOver(String why, Effects<ReplicaEffect> out) {
@@ -216,7 +219,7 @@ final class ViewSession {
                     "the store has lost changes that were confirmed: node "
                             + reporters().get(report.replica())
                             + " has applied " + report.applied() + " entries, but the log has only " + length
-                            + "; see \"store status\" on that node"));
+                            + "; see 'quorate store status' on that node"));
         if (isComplete && report.replica().equals(replica.id) && catchUp != null) install(catchUp, out);
         else if (!isComplete && isSource()) source.bringIntoStep(report);
     }
@@ -242,8 +245,8 @@ final class ViewSession {
     private void stopAsDiverged(Effects<ReplicaEffect> out) {
         stop(
                 "the other replicas have lost changes that were confirmed, and only this node still has them (was a disk"
-                        + " or a virtual machine set back?); save them with \"store export\" on this node, then run"
-                        + " \"store reset\" here to follow the others",
+                        + " or a virtual machine set back?); save them with 'quorate store export' on this node, then run"
+                        + " 'quorate store reset' here to follow the others",
                 out);
     }
 
