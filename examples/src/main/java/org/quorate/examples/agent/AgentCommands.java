@@ -54,7 +54,12 @@ public final class AgentCommands {
             Map<String, Consumer<AdminRequest>> further) {
         this.awaited = awaited;
         this.node = node;
-        ON_NODE.forEach((name, command) -> commands.put(name, request -> whenStarted(request, command)));
+        ON_NODE.forEach((name, command) -> commands.put(
+                name,
+                request -> whenStarted(request, (started, same) -> {
+                    check(name, request.body());
+                    command.accept(started, request);
+                })));
         commands.put("await-quorum", this::awaitQuorum);
         commands.put("ready", this::ready);
         commands.put("status", this::status);
@@ -130,7 +135,7 @@ public final class AgentCommands {
         if (command == null)
             throw new AdminException(
                     "unknown command '" + name + "'; the agent accepts " + String.join(", ", commands.keySet()));
-        check(name, request.body());
+        if (!ON_NODE.containsKey(name)) check(name, request.body()); // for the others, a missing node comes first
         command.accept(request);
     }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.ClusterManager;
+import org.quorate.examples.LoopbackAddress;
 import org.quorate.examples.json.JsonFormatException;
 import org.quorate.examples.json.JsonObject;
 
@@ -38,8 +39,15 @@ class RequestShapesTest {
 
     @Test
     void theSocketChecksEveryCommandThatIsNoPlainReport(@TempDir Path dataDir) throws JsonFormatException {
-        try (TestAgent agent =
-                new TestAgent(dataDir, null, () -> ClusterManager.builder().dataDir(dataDir)).start()) {
+        try (TestAgent agent = new TestAgent(
+                        dataDir,
+                        null,
+                        () -> ClusterManager.builder()
+                                .dataDir(dataDir)
+                                .nodeName("apple")
+                                .link(0, LoopbackAddress.random())
+                                .createIfAbsent("orchard"))
+                .start()) {
             String known = catchThrowable(() -> agent.ask("?")).getMessage().replaceFirst(".* accepts ", "");
             for (String command : known.split(", ", -1)) {
                 if (REPORTS.contains(command)) continue;
