@@ -19,9 +19,9 @@ import org.quorate.ChangeOptions;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
-import org.quorate.ClusterStatus;
 import org.quorate.Progress;
 import org.quorate.examples.json.JsonObject;
+import org.quorate.examples.status.NodeReport;
 import org.quorate.examples.status.StatusJson;
 
 /**
@@ -145,8 +145,8 @@ public final class Agent {
     private void support(AdminRequest request) {
         CompletableFuture<SupportBundle> bundle =
                 CompletableFuture.supplyAsync(() -> new SupportBundle(dataDir, confFile()).agent(events.recent()));
-        CompletableFuture<ClusterStatus> status = node.isDone()
-                ? node.thenCompose(ClusterManager::status)
+        CompletableFuture<NodeReport> status = node.isDone()
+                ? node.thenCompose(NodeReport::of)
                 : CompletableFuture.failedFuture(new AdminException("the node is starting"));
         request.answer(
                 bundle.thenCompose(files ->

@@ -23,8 +23,7 @@ import java.util.stream.Stream;
 import org.quorate.ClusterStatus;
 import org.quorate.examples.json.JsonObject;
 import org.quorate.examples.status.LinksText;
-import org.quorate.examples.status.StatusJson;
-import org.quorate.examples.status.StatusText;
+import org.quorate.examples.status.NodeReport;
 
 /** Collects text files that help to explain a problem. Never reads a key, certificate, password or token. */
 public final class SupportBundle {
@@ -74,9 +73,10 @@ public final class SupportBundle {
     }
 
     /** Adds the status of a node. */
-    SupportBundle node(ClusterStatus status) {
-        files.put("status.txt", StatusText.status(status, ZoneOffset.UTC));
-        files.put("status.json", StatusJson.status(status) + "\n");
+    SupportBundle node(NodeReport report) {
+        ClusterStatus status = report.cluster();
+        files.put("status.txt", report.text(ZoneOffset.UTC));
+        files.put("status.json", report.json() + "\n");
         files.put("links.txt", LinksText.of(status));
         files.put("quorum.txt", status.quorum().explanation().text());
         return this;
