@@ -63,8 +63,10 @@ class ChangeCommandsTest {
     @BeforeAll
     void startAgent() {
         ClusterManager node = proxy(ClusterManager.class, this::callNode);
-        ClusterManager.Builder builder =
-                proxy(ClusterManager.Builder.class, (self, method, args) -> CompletableFuture.completedFuture(node));
+        ClusterManager.Builder builder = proxy(
+                ClusterManager.Builder.class,
+                (self, method, args) ->
+                        method.getReturnType().isInstance(self) ? self : CompletableFuture.completedFuture(node));
         agent = new TestAgent(folder, null, () -> builder).start();
     }
 
