@@ -2,6 +2,8 @@ package org.quorate.examples.status;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeConfig;
@@ -16,6 +18,9 @@ import org.quorate.examples.json.JsonObject;
  * @param isReady whether the node is ready, which it can also be in a cluster without a store
  */
 public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isReady) {
+    /** The part of the store's own message that says what to do. */
+    private static final Pattern ADVICE = Pattern.compile("; ((?:start|see|if) [^.]*)");
+
     /** What users of the store can do. */
     public enum State {
         /** Everything. */
@@ -76,6 +81,8 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
                     + "run 'quorate store continue' on the remaining node with the highest version");
         if (state() == State.ABSENT)
             return Optional.of("to use the store, locks or services, run 'quorate store create'");
+        Matcher advice = ADVICE.matcher(store.message());
+        if (advice.find()) return Optional.of(advice.group(1));
         if (store.id().isEmpty() && !cluster.quorum().missing().isEmpty())
             return Optional.of("start the missing nodes; if none of them has a store, run 'quorate store create'");
         return Optional.of(
@@ -94,11 +101,12 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
         };
     }
 
-    /** Returns why the store is not writable, as the store itself explains it. */
+    /** Returns why the store is not writable, as the store itself explains it, without the remedy. */
     public String reason() {
-        String reason =
-                store.message().replaceFirst("^The store is read-only: ", "").replaceFirst("\\.$", "");
-        return lacksMajority() ? reason.replaceFirst("; start these nodes[^.]*", "") : reason; // that is the remedy
+        return ADVICE.matcher(store.message())
+                .replaceFirst("")
+                .replaceFirst("^The store is read-only: ", "")
+                .replaceFirst("\\.$", "");
     }
 
     JsonObject json() {

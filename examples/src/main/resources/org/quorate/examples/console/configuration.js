@@ -57,7 +57,7 @@ function settings(config) {
 }
 
 function quorumDevice({ nodes }) {
-  const { device } = state.status;
+  const { cluster, device } = state.status;
   if (device) {
     return html`${device.address}, ${device.algorithm}
       <small class="sub">${sentence(device.reason)} <code>quorate qdevice remove</code> removes it.</small>`;
@@ -65,8 +65,8 @@ function quorumDevice({ nodes }) {
   const benefit = nodes.length === 2 ? ', so that either node may fail' : ' that breaks ties';
   return html`none<small class="sub">
     An arbiter on another machine adds a vote${benefit}.
-    Start it there with <code>quorate qnetd</code>, create a token with <code>quorate qnetd token</code>, and run
-    <code>quorate qdevice setup HOST --token TOKEN</code> here.
+    Start it there with <code>quorate qnetd</code>, create a token with <code>quorate qnetd token ${cluster.name}</code>,
+    and run <code>quorate qdevice setup HOST --token TOKEN</code> here.
   </small>`;
 }
 

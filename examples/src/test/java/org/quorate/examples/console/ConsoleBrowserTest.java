@@ -110,6 +110,7 @@ class ConsoleBrowserTest {
     private static void previewTokenTimeout(String window, String millis) {
         browser.in(window)
                 .press("Configuration")
+                .sees("Token timeout in effect", "quorate qnetd token orchard", "quorate qdevice setup")
                 .press("change the token timeout")
                 .type("millis", millis)
                 .press("Preview")

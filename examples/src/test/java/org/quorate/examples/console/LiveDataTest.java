@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +80,20 @@ class LiveDataTest {
                     "this side is cut off",
                     "lower the expected votes to 1",
                     "then let the store continue");
+        }
+    }
+
+    @Test
+    void aQuorateNodeWithoutTheStoresDataIsNotGreen() {
+        ClusterConfig config = ClusterConfig.builder("orchard")
+                .node(NodeConfig.of(1, "apple", "127.0.0.1"))
+                .node(NodeConfig.of(2, "pear", "127.0.0.2"))
+                .build();
+        try (TestCluster cluster = TestCluster.start(1, (id, node) -> node.config(config, ClusterKey.generate()))) {
+            cluster.node(1).quorumOverrides().setExpectedVotes(1).join();
+            awaitOverview(cluster.node(1), "no-data", "The store has no data yet", "'quorate store create'");
+            assertThat(NodeReport.of(cluster.node(1)).join().text(ZoneOffset.UTC))
+                    .containsSubsequence("Store:            no data yet", "Remedy:", "Quorate:          Yes");
         }
     }
 
