@@ -73,7 +73,7 @@ final class LeaseCommands {
             }
         });
         request.onGone(election::close);
-        AgentCommands.then(election.whenClosed(), (closed, rejected) -> election.close()); // or it would keep trying
+        election.whenClosed().whenComplete((closed, rejected) -> election.close()); // or it would keep trying
         request.answer(election.whenClosed(), closed -> {
             throw new AdminException("the node has stopped", Code.CLOSED.name());
         });
