@@ -14,7 +14,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Lease;
 import org.quorate.LockOptions;
-import org.quorate.core.runtime.Handover;
+import org.quorate.core.runtime.callback.Handover;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
-import org.quorate.core.runtime.Handover;
+import org.quorate.core.runtime.callback.Handover;
 import org.quorate.core.system.OwnThread;
 
 /** Starts a node on a thread of its own, and closes it if the caller has stopped waiting for it. Thread-safe. */

@@ -6,8 +6,8 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ConfFile;
-import org.quorate.core.runtime.ConfigurationSource;
 import org.quorate.core.runtime.StartCheck;
+import org.quorate.core.runtime.loop.ConfigurationSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

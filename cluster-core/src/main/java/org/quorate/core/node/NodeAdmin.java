@@ -20,7 +20,7 @@ import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.runtime.EmbeddedClusterManager;
-import org.quorate.core.runtime.NodeFuture;
+import org.quorate.core.runtime.callback.NodeFuture;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Durations;
 

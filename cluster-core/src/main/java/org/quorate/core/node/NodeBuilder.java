@@ -39,7 +39,7 @@ import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.lease.LeaseService;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
-import org.quorate.core.node.StoppedNode.Ready;
+import org.quorate.core.node.NodePreparation.Ready;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.system.OwnThread;
@@ -276,7 +276,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     private EmbeddedClusterManager startStored(AddressWait wait) {
         NodeEnvironment environment = environment();
-        StoppedNode stopped = stopped(environment);
+        NodePreparation stopped = stopped(environment);
         if (!NodeDirectory.at(environment.dataDir()).isInCluster())
             wait.forOneOf(links.stream().map(Link::address).toList());
         Ready ready = stopped.ready();
@@ -284,7 +284,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
         StoredNode stored = ready.node();
         for (String warning : stored.warnings(clock)) LOG.warn("{}", warning);
         wait.forOneOf(stored.entry().addresses().values());
-        EmbeddedClusterManager node = RunningNode.start(environment, stored);
+        EmbeddedClusterManager node = NodeMaintenance.start(environment, stored);
         if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
         else if (!node.nodeStore().hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
         return node;
@@ -345,8 +345,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 clock);
     }
 
-    private StoppedNode stopped(NodeEnvironment environment) {
-        return new StoppedNode(environment, Optional.ofNullable(newCluster), Optional.ofNullable(request));
+    private NodePreparation stopped(NodeEnvironment environment) {
+        return new NodePreparation(environment, Optional.ofNullable(newCluster), Optional.ofNullable(request));
     }
 
     @Override

@@ -29,17 +29,27 @@ import org.quorate.View;
 import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.RingView;
-import org.quorate.core.runtime.Snapshots.QuorumSnapshot;
-import org.quorate.core.runtime.Snapshots.ViewSnapshot;
+import org.quorate.core.runtime.callback.CallbackBounds;
+import org.quorate.core.runtime.callback.CallbackQueue;
+import org.quorate.core.runtime.callback.PendingRequests;
+import org.quorate.core.runtime.group.GroupChannel;
+import org.quorate.core.runtime.group.LocalGroups;
+import org.quorate.core.runtime.group.MemberAttributes;
+import org.quorate.core.runtime.loop.DriverListener;
+import org.quorate.core.runtime.loop.LoopQueue;
+import org.quorate.core.runtime.loop.NodeDriver;
+import org.quorate.core.runtime.status.Snapshots.QuorumSnapshot;
+import org.quorate.core.runtime.status.Snapshots.ViewSnapshot;
+import org.quorate.core.runtime.status.StatusTracker;
 import org.quorate.spi.QuorumEngine;
 import org.quorate.spi.QuorumState;
 
 /**
  * Connects the event loop to the application: turns events of the node into callbacks and completed futures, and
- * requests into inputs of the engine. Methods of {@link NodeEvents} are called on the event loop, all others by any
+ * requests into inputs of the engine. Methods of {@link DriverListener} are called on the event loop, all others by any
  * thread.
  */
-final class EventDispatcher implements NodeEvents {
+final class EventDispatcher implements DriverListener {
     private static final long MAX_WAIT_SECONDS = TimeUnit.DAYS.toSeconds(10_000);
 
     private final StatusTracker statusTracker;

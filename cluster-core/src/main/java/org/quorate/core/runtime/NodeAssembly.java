@@ -18,6 +18,9 @@ import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.ring.RingNumbers;
+import org.quorate.core.runtime.state.FileStateStore;
+import org.quorate.core.runtime.state.HeapStateStore;
+import org.quorate.core.runtime.status.QuorumWarnings;
 import org.quorate.engine.Engine;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
@@ -37,8 +40,6 @@ final class NodeAssembly {
     private static final int VOTEQUORUM_SERVICE = 5;
     private static final int FIRST_FREE_SERVICE = 32;
     private static final int LAST_SERVICE = 63;
-    private static final int MIN_KEY_BYTES = 128;
-    private static final int MAX_KEY_BYTES = 4096;
     private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
 
     private NodeAssembly() {}
@@ -128,16 +129,5 @@ final class NodeAssembly {
                 "the quorum provider " + provider + " requests service " + service + " of the ring; "
                         + VOTEQUORUM_SERVICE + " is reserved for votequorum, and " + FIRST_FREE_SERVICE + ".."
                         + LAST_SERVICE + " are free");
-    }
-
-    /** Throws a {@link ClusterException} if the configured encryption cannot use {@code key}. */
-    static void checkKey(ClusterConfig config, byte[] key) {
-        if (!config.crypto().isOn()) return;
-        if (key.length < MIN_KEY_BYTES || key.length > MAX_KEY_BYTES)
-            throw new ClusterException(
-                    Code.KEY_UNUSABLE,
-                    (key.length == 0 ? "no key is set" : "the key has " + key.length + " bytes")
-                            + "; encryption is on and needs the cluster's key of " + MIN_KEY_BYTES + ".."
-                            + MAX_KEY_BYTES + " bytes");
     }
 }

@@ -19,6 +19,13 @@ import org.quorate.NodeId;
 import org.quorate.View;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.runtime.callback.PendingRequests;
+import org.quorate.core.runtime.loop.ConfigReader;
+import org.quorate.core.runtime.loop.LoopQueue;
+import org.quorate.core.runtime.loop.NodeDriver;
+import org.quorate.core.runtime.loop.TransportPlan;
+import org.quorate.core.runtime.state.RingIdFile;
+import org.quorate.core.runtime.status.StatusTracker;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.SystemHost;
 import org.quorate.internal.StateStore;
@@ -162,7 +169,7 @@ final class NodeLifecycle {
 
     /** Opens the data directory, the quorum provider, the engine and the sockets, in this order. */
     private void open() throws IOException {
-        NodeAssembly.checkKey(settings.config(), key);
+        ConfigReader.checkKey(settings.config(), key);
         StateStore store = NodeAssembly.store(settings);
         @Nullable TransportSession session = null;
         boolean begun = false;

@@ -7,6 +7,8 @@ import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.Heuristics;
 import org.quorate.RingId;
+import org.quorate.core.runtime.group.StoreGroup;
+import org.quorate.core.runtime.loop.LoopQueue;
 import org.quorate.core.system.OwnThread;
 import org.quorate.spi.QuorumHost;
 

@@ -12,6 +12,9 @@ import org.quorate.Quorum;
 import org.quorate.Readiness;
 import org.quorate.View;
 import org.quorate.core.runtime.NodeStore.Condition;
+import org.quorate.core.runtime.callback.Callbacks;
+import org.quorate.core.runtime.callback.PendingRequests;
+import org.quorate.core.runtime.group.StoreGroup;
 import org.quorate.spi.EventLoop;
 
 /** Derives the {@link Readiness} of a node from its quorum and its replica. Thread-safe, except as noted. */

@@ -13,6 +13,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterListener;
 import org.quorate.Heuristics;
 import org.quorate.NodeId;
+import org.quorate.core.runtime.loop.ConfigurationSource;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
+import org.quorate.core.runtime.callback.CallbackQueue;
+import org.quorate.core.runtime.loop.LoopQueue;
 import org.quorate.core.system.OwnThread;
 import org.quorate.spi.LinkProbes;
 import org.quorate.spi.ProbeSession;

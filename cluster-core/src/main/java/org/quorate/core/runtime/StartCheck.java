@@ -9,6 +9,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.AddressBook;
+import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.system.SystemHost;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumSettings;

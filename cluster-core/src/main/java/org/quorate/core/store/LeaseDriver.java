@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.lease.LeaseCodec;
 import org.quorate.core.store.lease.LeaseEffect;
 import org.quorate.core.store.lease.LeaseEngine;

@@ -15,7 +15,7 @@ import org.quorate.NodeId;
 import org.quorate.StoreReplica;
 import org.quorate.StoreStatus;
 import org.quorate.core.runtime.NodeStore.Condition;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.store.ReplicaStorage.Content;
 import org.quorate.core.store.replica.DurableState;

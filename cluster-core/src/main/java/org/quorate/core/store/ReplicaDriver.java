@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.lease.LeaseInput;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.replica.ReplicaEffect;

@@ -13,7 +13,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.Registration;
 import org.quorate.StoreChange;
 import org.quorate.StoreListener;
-import org.quorate.core.runtime.Callbacks;
+import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.store.TreeHistory.Version;
 import org.quorate.core.store.tree.TreeEntry;
 import org.slf4j.Logger;

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.LockOptions;
 import org.quorate.NodeId;
-import org.quorate.core.runtime.Callbacks;
+import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.store.lease.LeaseInput;
 

@@ -33,7 +33,7 @@ import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
-import org.quorate.core.runtime.ConfigurationSource.Fresh;
+import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 

@@ -35,6 +35,7 @@ import org.quorate.RequestGroup;
 import org.quorate.SendResult;
 import org.quorate.TotemConfig;
 import org.quorate.core.protocol.request.RequestEngine;
+import org.quorate.core.runtime.callback.CallbackBounds;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 

@@ -23,7 +23,7 @@ import org.quorate.LinkStatus;
 import org.quorate.NodeConfig;
 import org.quorate.ReloadReport;
 import org.quorate.TotemConfig;
-import org.quorate.core.runtime.ConfigurationSource.Fresh;
+import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
 import org.quorate.testkit.FreePort;
 
 /** Whole nodes on loopback sockets whose node list is changed by reloads while messages flow. */

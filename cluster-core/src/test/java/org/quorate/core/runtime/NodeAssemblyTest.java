@@ -13,6 +13,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.runtime.state.HeapStateStore;
 import org.quorate.engine.Effects;
 import org.quorate.spi.QuorumEngine;
 import org.quorate.spi.QuorumHost;

@@ -14,6 +14,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.Readiness;
 import org.quorate.StoreReplica;
+import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 import org.quorate.testing.TestCluster;

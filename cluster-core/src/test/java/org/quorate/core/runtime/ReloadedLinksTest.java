@@ -30,7 +30,7 @@ import org.quorate.NodeConfig;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
-import org.quorate.core.runtime.ConfigurationSource.Fresh;
+import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
 import org.quorate.testkit.FreePort;
 
 /** Whole nodes on loopback sockets whose links are changed by reloads while messages flow: nothing is lost, the ring stays. */

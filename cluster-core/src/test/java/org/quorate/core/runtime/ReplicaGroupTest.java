@@ -20,6 +20,7 @@ import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.runtime.group.MemberAttributes;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 

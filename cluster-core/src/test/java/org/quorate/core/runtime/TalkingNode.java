@@ -16,7 +16,7 @@ import org.quorate.Group;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.ReloadReport;
-import org.quorate.core.runtime.ConfigurationSource.Fresh;
+import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
 import org.quorate.knet.KnetTransport;
 
 /** A node on loopback sockets that reads its configuration from {@link #file} at each reload, says one number after the other, and keeps what it hears. */

@@ -1,6 +1,6 @@
 package org.quorate.core.sim;
 
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 
 /**
  * Programs that run on the event loops of simulated nodes beside the load, and use the group of the replicated store.

@@ -23,7 +23,7 @@ import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.RingView;
-import org.quorate.core.runtime.StoreGroup;
+import org.quorate.core.runtime.group.StoreGroup;
 import org.quorate.sim.EngineDriver;
 import org.quorate.sim.SimClock;
 import org.quorate.sim.SimNetwork;

@@ -9,7 +9,7 @@ import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
 import org.quorate.core.protocol.NodeInput;
-import org.quorate.core.runtime.StoreGroup;
+import org.quorate.core.runtime.group.StoreGroup;
 import org.quorate.spi.EventLoop;
 
 /**

@@ -15,7 +15,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.LockOptions;
 import org.quorate.RequestGroup;
-import org.quorate.core.runtime.PendingRequests;
+import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.store.lease.LeaseTable;
 import org.quorate.testing.TestCluster;
 

@@ -3,7 +3,7 @@ package org.quorate.core.store;
 import org.quorate.ClusterConfig;
 import org.quorate.GroupMember;
 import org.quorate.SendResult;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.SimulatedStores.Sabotage;
 import org.quorate.spi.EventLoop;
 

@@ -2,7 +2,7 @@ package org.quorate.core.store;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import org.quorate.core.runtime.Callbacks;
+import org.quorate.core.runtime.callback.Callbacks;
 
 /** Keeps callbacks until the test runs them. */
 final class QueuedCallbacks implements Callbacks {

@@ -18,7 +18,7 @@ import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.Transaction;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.lease.LeaseEngine;
 import org.quorate.core.store.lease.WildCommands;
 import org.quorate.core.store.replica.LogEntry;

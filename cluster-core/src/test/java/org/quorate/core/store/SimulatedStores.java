@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.sim.Programs;
 import org.quorate.core.store.lease.LeaseCommand;
 import org.quorate.core.store.lease.LeaseEngine;

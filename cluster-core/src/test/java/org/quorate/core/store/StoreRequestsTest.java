@@ -15,7 +15,7 @@ import org.quorate.Commit;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.UnknownOutcomeException;
-import org.quorate.core.runtime.PendingRequests;
+import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;

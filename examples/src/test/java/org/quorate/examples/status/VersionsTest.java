@@ -9,10 +9,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.quorate.ClusterStatus;
 import org.quorate.Member;
-import org.quorate.core.runtime.Snapshots.MemberSnapshot;
-import org.quorate.core.runtime.Snapshots.QuorumSnapshot;
-import org.quorate.core.runtime.Snapshots.StatusSnapshot;
-import org.quorate.core.runtime.Snapshots.ViewSnapshot;
+import org.quorate.core.runtime.status.Snapshots.MemberSnapshot;
+import org.quorate.core.runtime.status.Snapshots.QuorumSnapshot;
+import org.quorate.core.runtime.status.Snapshots.StatusSnapshot;
+import org.quorate.core.runtime.status.Snapshots.ViewSnapshot;
 
 /** The status shows the version of each member. */
 class VersionsTest {

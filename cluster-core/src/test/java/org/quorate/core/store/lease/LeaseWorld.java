@@ -24,7 +24,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.SingletonOptions;
 import org.quorate.TotemConfig;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.sim.ScriptedCluster;
 import org.quorate.core.store.LeaseDriver;
 import org.quorate.core.store.SimulatedStores;

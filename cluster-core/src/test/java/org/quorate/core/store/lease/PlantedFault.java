@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
-import org.quorate.core.runtime.ReplicaGroup;
+import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.replica.ViewId;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.engine.Effects;

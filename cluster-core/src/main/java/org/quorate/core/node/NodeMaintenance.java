@@ -1,0 +1,213 @@
+package org.quorate.core.node;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ChangeOptions;
+import org.quorate.ChangeReport;
+import org.quorate.ClusterAdmin;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.lease.LeaseService;
+import org.quorate.core.reconfig.ChangeService;
+import org.quorate.core.runtime.Administration;
+import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.NodeState;
+import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.ServiceLoop;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a data directory adds to its running node: it accepts joining nodes, changes the configuration, and detects that
+ * this is outdated or that the node was removed. Thread-safe.
+ */
+final class NodeMaintenance implements Administration {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
+
+    private static final Duration CATCH_UP_PERIOD = Duration.ofSeconds(5);
+    private static final Duration RETIREMENT = Duration.ofSeconds(3);
+
+    private final NodeEnvironment environment;
+    private final StoredNode node;
+    private final EmbeddedClusterManager inner;
+    private final NodeAdmin admin;
+    private volatile @Nullable MemberServices services;
+    private final AtomicBoolean leaving = new AtomicBoolean();
+    private final Semaphore outdated = new Semaphore(0);
+    /** Why the other members removed this node; empty if they have not. */
+    private volatile String removal = "";
+
+    private volatile boolean closed;
+    private volatile @Nullable Thread catchUpThread;
+
+    private NodeMaintenance(NodeEnvironment environment, StoredNode node, EmbeddedClusterManager inner) {
+        this.environment = environment;
+        this.node = node;
+        this.inner = inner;
+        this.admin = new NodeAdmin(this::services, this::leave, inner);
+    }
+
+    /**
+     * Starts a node and waits for its first view.
+     *
+     * @throws ClusterException if it cannot start; then it has released its resources
+     */
+    static EmbeddedClusterManager start(NodeEnvironment environment, StoredNode node) {
+        EmbeddedClusterManager inner = node.build(environment);
+        NodeMaintenance running = new NodeMaintenance(environment, node, inner);
+        inner.administer(running);
+        inner.exchangeVersions();
+        LeaseService.attach(
+                inner, node.self(), Optional.of(environment.dataDir()), environment.clock(), environment.leases());
+        boolean done = false;
+        try {
+            inner.start();
+            running.begin();
+            inner.awaitFirstView();
+            if (environment.canCatchUp()) running.catchUp();
+            done = true;
+            return inner;
+        } finally {
+            if (!done) inner.close();
+        }
+    }
+
+    /** Starts the services, unless the node has already failed. */
+    private void begin() {
+        if (isStopped()) return;
+        try {
+            MemberServices begun = MemberServices.begin(inner, node, environment, this::removed);
+            services = begun;
+            if (closed) begun.close(); // the node has failed meanwhile
+        } catch (ClusterException refused) {
+            LOG.warn(
+                    "node {} does not accept joining nodes or configuration changes: {}",
+                    node.name(),
+                    refused.getMessage());
+        }
+    }
+
+    private MemberServices services() {
+        if (closed) throw new ClusterException(Code.CLOSED, "node " + node.name() + " has stopped");
+        MemberServices present = services;
+        if (present != null) return present;
+        throw new ClusterException(
+                Code.REFUSED, "node " + node.name() + " cannot change the configuration; see its log for the reason");
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return admin;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        MemberServices present = services;
+        return present == null ? Map.of() : present.counters();
+    }
+
+    private CompletableFuture<ChangeReport> leave(ChangeOptions options) {
+        ChangeService changes = services().changes();
+        if (options.isDryRun()) return LeaveOperation.askOthers(inner, changes, options);
+        if (!leaving.compareAndSet(false, true))
+            throw new ClusterException(Code.REFUSED, "node " + node.name() + " is already leaving the cluster");
+        return new LeaveOperation(inner, node.name(), environment, options, this::stay).begin(changes);
+    }
+
+    /** Continues after a failed attempt to leave the cluster, unless the other members have removed this node. */
+    private void stay() {
+        leaving.set(false);
+        if (!removal.isEmpty()) removed(removal);
+    }
+
+    /**
+     * Asks the other members for newer configuration when they have some, and periodically while this node is alone
+     * without quorum: they may have started or become reachable after this node started.
+     */
+    private void catchUp() {
+        ServiceLoop loop =
+                new ServiceLoop("the configuration check of node " + node.name(), () -> closed || isStopped());
+        Thread asking = onThread(
+                "catch-up",
+                () -> loop.run(() -> {
+                    boolean isOutdated = outdated.tryAcquire(CATCH_UP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+                    try {
+                        if ((isOutdated || isAlone()) && environment.catchUp().renew()) inner.reloadHere();
+                    } catch (ClusterException refused) {
+                        if (refused.code() != Code.REMOVED) throw refused;
+                        inner.stop(refused);
+                    }
+                }));
+        catchUpThread = asking;
+        if (closed) asking.interrupt();
+    }
+
+    @Override
+    public void outdated() {
+        outdated.release();
+    }
+
+    private boolean isStopped() {
+        return inner.state() == NodeState.LEFT || inner.state() == NodeState.FAILED;
+    }
+
+    private boolean isAlone() {
+        return inner.view().members().size() == 1 && !inner.quorum().missing().isEmpty() && !inner.isQuorate();
+    }
+
+    /** Stops this node because the other members have removed it. Waits for the end of {@link #leave}. */
+    private void removed(String why) {
+        removal = why;
+        if (!leaving.get())
+            onThread("removed", () -> {
+                retire();
+                inner.stop(
+                        new ClusterException(Code.REMOVED, why + ConfigCatchUp.removedAdvice(environment.dataDir())));
+            });
+    }
+
+    /** Of two replicas of the store, one cannot go on without the other before both have agreed to that. */
+    private void retire() {
+        try {
+            inner.nodeStore().retire(node.self()).get(RETIREMENT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException late) {
+            LOG.warn("node {}: the store may still need the replica of this node", node.name());
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Runs {@code task} on a new daemon thread. */
+    private Thread onThread(String role, Runnable task) {
+        Thread thread = OwnThread.newThread("cluster-" + node.name() + "-" + role, task);
+        thread.start();
+        return thread;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Thread asking = catchUpThread;
+        if (asking != null) asking.interrupt();
+        MemberServices present = services;
+        if (present != null) present.close();
+        if (asking != null && asking != Thread.currentThread()) join(asking);
+    }
+
+    /** Waits for an interrupted thread, for one second at most: resolving a host name cannot be interrupted. */
+    private static void join(Thread ending) {
+        try {
+            ending.join(1000);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

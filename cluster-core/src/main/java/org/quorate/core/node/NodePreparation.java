@@ -1,0 +1,176 @@
+package org.quorate.core.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.JoinRequest;
+import org.quorate.Progress;
+import org.quorate.core.files.ClusterCreation;
+import org.quorate.core.files.DirectoryLock;
+import org.quorate.core.files.FileFormat;
+import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.NodeFiles;
+import org.quorate.core.join.JoinResult;
+import org.quorate.core.join.auth.Credential;
+import org.quorate.core.join.auth.JoinToken;
+import org.quorate.core.reconfig.ChangeFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data directory of a node that does not run: reads, fills and empties it. Every method blocks. */
+final class NodePreparation {
+    private static final Logger LOG = LoggerFactory.getLogger(NodePreparation.class);
+
+    private final NodeEnvironment environment;
+    private final Optional<String> newCluster;
+    private final Optional<JoinRequest> request;
+
+    /**
+     * @param newCluster name of the cluster to create if the directory contains none
+     * @param request the cluster to join if the directory contains none
+     */
+    NodePreparation(NodeEnvironment environment, Optional<String> newCluster, Optional<JoinRequest> request) {
+        this.environment = environment;
+        this.newCluster = newCluster;
+        this.request = request;
+    }
+
+    /**
+     * A node that is ready to start.
+     *
+     * @param node its files
+     * @param isCreated whether its cluster was created now
+     * @param isJoined whether it joined its cluster now
+     * @param warnings of the join
+     */
+    record Ready(StoredNode node, boolean isCreated, boolean isJoined, List<String> warnings) {}
+
+    /** Reads the directory. Creates or joins a cluster if it contains none and the application wants one. */
+    Ready ready() {
+        NodeDirectory directory = directory();
+        if (newCluster.isPresent() && !directory.isInCluster() && !directory.isJoinPending()) return created();
+        // A join undoes an interrupted one first.
+        if (request.isPresent() && (!directory.isInCluster() || directory.isJoinPending()))
+            return joined(request.get());
+        try {
+            return new Ready(load(), false, false, List.of());
+        } catch (ClusterException removed) {
+            if (removed.code() != Code.REMOVED
+                    || request.isEmpty()
+                    || !request.get().isForced()) throw removed;
+            return joined(request.get());
+        }
+    }
+
+    /**
+     * Like {@link #ready}, but a forced join replaces a cluster that the directory contains. Only reads the directory of
+     * a running node.
+     */
+    Ready readyAnew() {
+        if (request.isPresent() && request.get().isForced()) return joined(request.get());
+        return directory().isInCluster() && isInUse() ? new Ready(read(), false, false, List.of()) : ready();
+    }
+
+    private boolean isInUse() {
+        try {
+            DirectoryLock.take(environment.dataDir().toRealPath()).close();
+            return false;
+        } catch (IOException | ClusterException inUse) {
+            return true;
+        }
+    }
+
+    private NodeDirectory directory() {
+        FileFormat.check(
+                environment.dataDir(), List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS));
+        return NodeDirectory.at(environment.dataDir());
+    }
+
+    /**
+     * Completes interrupted operations, fetches newer configuration from the other members, and reads the directory.
+     *
+     * @throws ClusterException also if another node uses the directory
+     */
+    StoredNode load() {
+        StartupRecovery.complete(environment);
+        return read();
+    }
+
+    private StoredNode read() {
+        StoredNode node = StoredNode.read(directory(), environment.host());
+        environment.checkName(node.name());
+        return node;
+    }
+
+    /** A creation and a join replace or delete these files. */
+    private void checkReplaceable() {
+        FileFormat.check(
+                environment.dataDir(),
+                List.of(
+                        NodeFiles.ROSTER,
+                        NodeFiles.JOIN_PENDING,
+                        NodeFiles.JOIN_MEMBERS,
+                        NodeFiles.JOIN_KEY,
+                        NodeFiles.JOIN_PASSWORD,
+                        NodeFiles.JOIN_TOKENS));
+    }
+
+    private Ready created() {
+        checkReplaceable();
+        ClusterCreation.create(
+                environment.dataDir(),
+                environment.newCluster(newCluster.orElseThrow()),
+                environment.host(),
+                environment.clock(),
+                step -> LOG.info("{}: {}", environment.dataDir(), step));
+        return new Ready(read(), true, false, List.of());
+    }
+
+    private Ready joined(JoinRequest asked) {
+        checkReplaceable();
+        boolean isNeeded = false;
+        try (Credential credential = credential(asked)) {
+            JoinResult result = JoinClients.create(
+                            environment,
+                            (step, message) ->
+                                    asked.progress().accept(new Progress(step.name(), message, step.fraction())))
+                    .join(environment.join(asked), credential);
+            StoredNode node = read();
+            // The certificates for a quorum device come with the roster, and the first ring already needs them.
+            boolean hasDevice = node.config().quorumOptions().containsKey("device.model");
+            return new Ready(hasDevice ? load() : node, false, true, result.warnings());
+        } catch (ClusterException failed) {
+            isNeeded = failed.isRetryable();
+            throw failed;
+        } finally {
+            if (!isNeeded) asked.wipe();
+        }
+    }
+
+    private static Credential credential(JoinRequest asked) {
+        if (asked.token().isPresent())
+            try (JoinToken token = JoinToken.parse(asked.token().get().toCharArray())) {
+                return Credential.token(token);
+            }
+        char[] password = asked.password();
+        if (password.length == 0)
+            throw new IllegalStateException("the join request has no token or password; set one with token or password"
+                    + " (a password is removed once it was used)");
+        try {
+            return Credential.password(password);
+        } finally {
+            Arrays.fill(password, '\0');
+        }
+    }
+
+    /** Moves all files of the cluster to a backup and returns its path. */
+    static Path backUp(NodeEnvironment environment) throws IOException {
+        return new ChangeFiles(environment.dataDir(), HostDisk.of(environment.dataDir()), environment.clock())
+                .setAside();
+    }
+}

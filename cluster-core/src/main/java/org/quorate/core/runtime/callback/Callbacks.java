@@ -1,0 +1,15 @@
+package org.quorate.core.runtime.callback;
+
+import java.util.concurrent.CompletableFuture;
+
+/** The callbacks of a node, for its services. Thread-safe. */
+public interface Callbacks {
+    /**
+     * Queues a callback. The caller limits their number, because this accepts all. Exceptions are logged and otherwise
+     * ignored.
+     */
+    void postAlways(Runnable task);
+
+    /** Returns a future for the application. A callback completes {@code source}. */
+    <T> CompletableFuture<T> future(CompletableFuture<T> source);
+}

@@ -1,0 +1,165 @@
+package org.quorate.core.runtime.callback;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+
+/**
+ * Futures of callers that wait for the same kind of reply, by ticket. A reply counts towards the limit until its callback
+ * runs, so replies cannot pile up behind a listener that blocks. All fail when the node stops. Thread-safe.
+ *
+ * @param <T> the reply
+ */
+public final class PendingRequests<T> {
+    /** Limit for requests that the node answers itself. */
+    public static final int MANY = 4096;
+
+    /** Limit for requests that other nodes have to process. */
+    public static final int FEW = 64;
+
+    private final int limit;
+    private final String reply;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<Long, CompletableFuture<T>> byTicket = new TreeMap<>(); // guarded by lock
+    /** The replies that wait for their callback. Grows under lock. */
+    private final AtomicInteger answered = new AtomicInteger();
+
+    private long nextTicket = 1; // guarded by lock
+    private @Nullable ClusterException stopped; // guarded by lock
+
+    /** {@code reply} names what the callers wait for, such as {@code a reload}. */
+    public PendingRequests(int limit, String reply) {
+        this.limit = limit;
+        this.reply = reply;
+    }
+
+    /**
+     * Returns the ticket of a new request, at least 1, or -1 if it has failed: the node has stopped or too many callers
+     * wait.
+     */
+    public long open(CompletableFuture<T> future) {
+        lock.lock();
+        try {
+            if (stopped == null && byTicket.size() + answered.get() < limit) {
+                byTicket.put(nextTicket, future);
+                return nextTicket++;
+            }
+            future.completeExceptionally(
+                    stopped != null
+                            ? stopped
+                            : new ClusterException(
+                                    Code.QUEUE_FULL,
+                                    limit + " callers are already waiting for " + reply + "; try again later"
+                                            + (byTicket.isEmpty() ? ", and check that no listener blocks" : "")));
+            return -1;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Opens a request that may wait for a long time, and passes its ticket to {@code opened}. Returns the caller's
+     * future; if the caller completes or cancels that, the request is removed.
+     */
+    public CompletableFuture<T> await(Callbacks callbacks, LongConsumer opened) {
+        CompletableFuture<T> reply = new CompletableFuture<>();
+        long ticket = open(reply);
+        if (ticket > 0) opened.accept(ticket);
+        CompletableFuture<T> future = callbacks.future(reply);
+        future.whenComplete((value, failure) -> close(ticket));
+        return future;
+    }
+
+    /**
+     * Removes a request, and lets a callback pass its future to {@code complete}. Returns false if there is no such
+     * ticket.
+     */
+    public boolean answer(long ticket, Callbacks callbacks, Consumer<CompletableFuture<T>> complete) {
+        CompletableFuture<T> future;
+        lock.lock();
+        try {
+            future = byTicket.remove(ticket);
+            if (future == null) return false;
+            answered.incrementAndGet();
+        } finally {
+            lock.unlock();
+        }
+        post(future, callbacks, complete);
+        return true;
+    }
+
+    /** Same for all requests. */
+    public void answerAll(Callbacks callbacks, Consumer<CompletableFuture<T>> complete) {
+        List<CompletableFuture<T>> all;
+        lock.lock();
+        try {
+            all = closeAll();
+            answered.addAndGet(all.size());
+        } finally {
+            lock.unlock();
+        }
+        for (CompletableFuture<T> each : all) post(each, callbacks, complete);
+    }
+
+    private void post(CompletableFuture<T> future, Callbacks callbacks, Consumer<CompletableFuture<T>> complete) {
+        callbacks.postAlways(() -> {
+            answered.decrementAndGet();
+            complete.accept(future);
+        });
+    }
+
+    /** Removes a request. Returns its future, which the caller completes at once, or null if there is no such ticket. */
+    public @Nullable CompletableFuture<T> close(long ticket) {
+        lock.lock();
+        try {
+            return byTicket.remove(ticket);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Replaces the future of a request whose caller no longer waits for the reply itself. Returns the former one, which
+     * the caller completes, or null if there is no such ticket.
+     */
+    public @Nullable CompletableFuture<T> replace(long ticket, CompletableFuture<T> later) {
+        lock.lock();
+        try {
+            return byTicket.replace(ticket, later);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Removes all requests. Returns their futures, which the caller completes. */
+    public List<CompletableFuture<T>> closeAll() {
+        lock.lock();
+        try {
+            List<CompletableFuture<T>> all = new ArrayList<>(byTicket.values());
+            byTicket.clear();
+            return all;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Fails all requests through {@code callbacks}, and later ones immediately. */
+    public void stop(ClusterException why, Consumer<Runnable> callbacks) {
+        lock.lock();
+        try {
+            stopped = why;
+        } finally {
+            lock.unlock();
+        }
+        for (CompletableFuture<T> each : closeAll()) callbacks.accept(() -> each.completeExceptionally(why));
+    }
+}

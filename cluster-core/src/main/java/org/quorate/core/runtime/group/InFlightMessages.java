@@ -1,0 +1,172 @@
+package org.quorate.core.runtime.group;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that this node has sent and that were not delivered here yet, by ticket. Their number and bytes are
+ * limited. The limits are lower than the packer's, so an accepted message is always sent. Thread-safe.
+ */
+public final class InFlightMessages {
+    /** Maximum number of messages in flight. */
+    public static final int MAX_OUTSTANDING = 8192;
+    /** Maximum bytes of messages in flight. */
+    public static final long MAX_OUTSTANDING_BYTES = 8L << 20;
+    /** Returned instead of a ticket if a limit is reached. */
+    static final long FULL = -1;
+
+    /**
+     * A message in flight.
+     *
+     * @param sender number of the group member that sent it
+     * @param bytes of its payload
+     * @param delivered completed on delivery; null if nobody waits for it
+     */
+    record Outstanding(
+            long ticket, int sender, int bytes, @Nullable CompletableFuture<Void> delivered) {}
+
+    private final Runnable roomAgain;
+    private final ReentrantLock lock = new ReentrantLock();
+    /** Ticket {@code t} is in slot {@code t mod length}. */
+    private final @Nullable Outstanding[] slots = new Outstanding[MAX_OUTSTANDING]; // guarded by lock
+
+    private int count; // guarded by lock
+    private long bytes; // guarded by lock
+    private long highWaterBytes; // guarded by lock
+    private int highWater; // guarded by lock
+    private long refused; // guarded by lock
+    private long nextTicket; // guarded by lock
+    private boolean awaited; // guarded by lock
+    private boolean closed; // guarded by lock
+
+    /** {@code roomAgain} runs when half of both limits is free, if {@link #awaitRoom} has returned false before. */
+    InFlightMessages(Runnable roomAgain) {
+        this.roomAgain = roomAgain;
+    }
+
+    /** Returns the ticket of a new message, or {@link #FULL}. */
+    long open(int sender, int size, @Nullable CompletableFuture<Void> delivered) {
+        lock.lock();
+        try {
+            int slot = slotOf(nextTicket);
+            if (closed || slots[slot] != null || bytes + size > MAX_OUTSTANDING_BYTES) {
+                refused++;
+                return FULL;
+            }
+            bytes += size;
+            count++;
+            if (count > highWater) highWater = count;
+            if (bytes > highWaterBytes) highWaterBytes = bytes;
+            slots[slot] = new Outstanding(nextTicket, sender, size, delivered);
+            return nextTicket++;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Removes a ticket. Returns its message, or null if there is no such ticket. */
+    @Nullable
+    Outstanding close(long ticket) {
+        Outstanding message;
+        boolean notify;
+        lock.lock();
+        try {
+            message = slots[slotOf(ticket)];
+            if (message == null || message.ticket != ticket) return null;
+            remove(message);
+            notify = shouldNotify();
+        } finally {
+            lock.unlock();
+        }
+        if (notify) roomAgain.run();
+        return message;
+    }
+
+    /** Removes the messages of a member that has left, in order. */
+    List<Outstanding> closeAllOf(int sender) {
+        List<Outstanding> all;
+        boolean notify;
+        lock.lock();
+        try {
+            all = removeIf(each -> each.sender == sender);
+            notify = shouldNotify();
+        } finally {
+            lock.unlock();
+        }
+        if (notify) roomAgain.run();
+        return all;
+    }
+
+    /** Removes all messages, in order. No new ones are accepted. */
+    List<Outstanding> closeAll() {
+        lock.lock();
+        try {
+            closed = true;
+            return removeIf(each -> true);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<Outstanding> removeIf(Predicate<Outstanding> condition) {
+        List<Outstanding> removed = new ArrayList<>();
+        for (long ticket = Math.max(0, nextTicket - MAX_OUTSTANDING); ticket < nextTicket; ticket++) {
+            Outstanding each = slots[slotOf(ticket)];
+            if (each == null || !condition.test(each)) continue;
+            remove(each);
+            removed.add(each);
+        }
+        return removed;
+    }
+
+    /** Returns whether half of both limits is free. If not, {@code roomAgain} runs when it is. */
+    boolean awaitRoom() {
+        lock.lock();
+        try {
+            boolean free = isHalfFree();
+            if (!free) awaited = true;
+            return free;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Adds the counters of sent messages. */
+    void count(Map<String, Long> counters) {
+        lock.lock();
+        try {
+            counters.put("sends.outstanding", (long) count);
+            counters.put("sends.outstanding-bytes", bytes);
+            counters.put("sends.high-water", (long) highWater);
+            counters.put("sends.high-water-bytes", highWaterBytes);
+            counters.put("sends.refused", refused);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void remove(Outstanding message) {
+        slots[slotOf(message.ticket)] = null;
+        bytes -= message.bytes;
+        count--;
+    }
+
+    private boolean shouldNotify() {
+        boolean notify = awaited && isHalfFree();
+        if (notify) awaited = false;
+        return notify;
+    }
+
+    private boolean isHalfFree() {
+        return count <= MAX_OUTSTANDING / 2 && bytes <= MAX_OUTSTANDING_BYTES / 2;
+    }
+
+    private static int slotOf(long ticket) {
+        return (int) (ticket & (MAX_OUTSTANDING - 1));
+    }
+}

@@ -1,0 +1,166 @@
+package org.quorate.core.runtime.group;
+
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.GroupChange;
+import org.quorate.GroupMember;
+import org.quorate.Member;
+import org.quorate.NodeId;
+import org.quorate.SendResult;
+import org.quorate.core.json.JsonObject;
+import org.quorate.core.json.JsonObject.Malformed;
+
+/**
+ * Exchanges the attributes of the members in a group of their own, as JSON objects of strings: each node sends its own
+ * when they change, and when other nodes join. Nodes without attributes send nothing. Thread-safe, except for the methods
+ * that run on the event loop.
+ */
+public final class MemberAttributes implements GroupHandle.LoopListener {
+    /** The group's name. */
+    public static final String GROUP = "quorate/attributes";
+
+    /** The group in which nodes publish the attribute {@link #VERSION}. Older releases are not in it. */
+    static final String VERSIONS_GROUP = "quorate/versions";
+
+    static final String VERSION = "version";
+
+    /** An escaped character of JSON has up to six. */
+    private static final int MAX_MESSAGE_BYTES = 8 * Member.MAX_ATTRIBUTE_BYTES;
+
+    private static final int MAX_NAME_CHARS = 256;
+
+    private final GroupChannel channel;
+    private final BiConsumer<NodeId, Map<String, String>> received;
+    private final GroupHandle group;
+    private final Runnable roomListener = this::repeat;
+    private final ReentrantLock lock = new ReentrantLock();
+    private byte @Nullable [] own; // guarded by lock
+    private int undelivered; // guarded by lock
+    private long malformed; // confined to the loop
+
+    /**
+     * Creates the member of the group.
+     *
+     * @param constructor creates the member; the caller lets it join
+     * @param received receives the attributes of each node, on the event loop
+     */
+    MemberAttributes(
+            Map<String, String> first,
+            GroupChannel channel,
+            Function<GroupHandle.LoopListener, GroupHandle> constructor,
+            BiConsumer<NodeId, Map<String, String>> received) {
+        this.own = first.isEmpty() ? null : encode(first);
+        this.channel = channel;
+        this.received = received;
+        this.group = constructor.apply(this);
+    }
+
+    GroupHandle group() {
+        return group;
+    }
+
+    /** Replaces the attributes of this node. Completes when the members have them. */
+    public CompletableFuture<Void> set(Map<String, String> attributes) {
+        byte[] message = encode(attributes);
+        CompletableFuture<Void> delivered = new CompletableFuture<>();
+        SendResult result;
+        lock.lock();
+        try {
+            result = send(message, delivered);
+            if (result == SendResult.ACCEPTED) own = message;
+        } finally {
+            lock.unlock();
+        }
+        return result == SendResult.ACCEPTED ? channel.future(delivered) : channel.failed(group.failure(result));
+    }
+
+    private SendResult send(byte[] message, @Nullable CompletableFuture<Void> delivered) {
+        SendResult result = group.submit(message, delivered);
+        if (result == SendResult.ACCEPTED) undelivered++;
+        return result;
+    }
+
+    /** Sends the attributes again, unless a message that new members also receive is on its way. */
+    private void repeat() {
+        lock.lock();
+        try {
+            byte[] message = own;
+            if (message == null || undelivered > 0 || send(message, null) != SendResult.FULL) return;
+        } finally {
+            lock.unlock();
+        }
+        channel.onRoom(roomListener);
+    }
+
+    private static byte[] encode(Map<String, String> attributes) {
+        int bytes = 0;
+        JsonObject message = new JsonObject();
+        for (Map.Entry<String, String> each : attributes.entrySet()) {
+            String name = each.getKey();
+            if (name.isEmpty() || name.length() > MAX_NAME_CHARS)
+                throw new IllegalArgumentException(
+                        "the name of an attribute has " + name.length() + " characters; use 1 to " + MAX_NAME_CHARS);
+            bytes += utf8Length(name) + utf8Length(each.getValue());
+            message.with(name, each.getValue());
+        }
+        if (bytes > Member.MAX_ATTRIBUTE_BYTES)
+            throw new IllegalArgumentException("the attributes have " + bytes + " bytes; at most "
+                    + Member.MAX_ATTRIBUTE_BYTES + " are allowed. Use a group for larger values");
+        return message.text();
+    }
+
+    private static int utf8Length(String text) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newEncoder()
+                    .encode(CharBuffer.wrap(text))
+                    .remaining();
+        } catch (CharacterCodingException unpaired) {
+            throw new IllegalArgumentException(
+                    "an attribute contains an unpaired surrogate, which UTF-8 cannot express", unpaired);
+        }
+    }
+
+    /** Adds this object's counters. On the event loop. */
+    public void count(Map<String, Long> counters) {
+        counters.merge("attributes.drop.malformed", malformed, Long::sum);
+    }
+
+    // on the event loop
+
+    @Override
+    public void changed(GroupChange change) {
+        if (!change.joined().isEmpty()) repeat();
+    }
+
+    @Override
+    public void message(GroupMember sender, byte[] payload) {
+        if (sender.equals(group.self())) {
+            lock.lock();
+            try {
+                undelivered--;
+            } finally {
+                lock.unlock();
+            }
+        }
+        try {
+            JsonObject message = JsonObject.parse(payload, MAX_MESSAGE_BYTES);
+            Map<String, String> attributes = new TreeMap<>();
+            for (String name : message.names()) attributes.put(name, message.string(name, Member.MAX_ATTRIBUTE_BYTES));
+            received.accept(sender.node(), Map.copyOf(attributes));
+        } catch (Malformed ignored) {
+            malformed++;
+        }
+    }
+
+    @Override
+    public void left() {}
+}

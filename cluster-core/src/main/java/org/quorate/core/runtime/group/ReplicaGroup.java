@@ -1,0 +1,77 @@
+package org.quorate.core.runtime.group;
+
+import java.util.List;
+import org.quorate.ClusterConfig;
+import org.quorate.GroupMember;
+import org.quorate.SendResult;
+import org.quorate.spi.EventLoop;
+
+/**
+ * The node's membership in the group of the replicated store, with what a replicated log needs to know about the ring.
+ * Call all methods on the event loop; callbacks run there, too. An exception thrown by a callback stops the node.
+ */
+public interface ReplicaGroup {
+    /**
+     * Joins the group as a new member with a random id, so that nobody takes it for an earlier process of this node.
+     * Returns that member. Call it only while the group is closed.
+     */
+    GroupMember open(Listener listener);
+
+    /** Leaves the group. The listener is not called any more. Does nothing if the group is closed. */
+    void close();
+
+    /**
+     * Multicasts a message to the group, this member included.
+     *
+     * @param payload at most {@link org.quorate.Group#MAX_MESSAGE_BYTES}; must not be changed afterwards
+     */
+    SendResult send(byte[] payload);
+
+    /** Runs {@code listener} once when there is room for messages again, immediately if there is. */
+    void onRoom(Runnable listener);
+
+    /**
+     * Runs {@code reached} when every message that a member of the ring had delivered before this call has been
+     * delivered here, and every member was still in the ring after this call. That takes at most two rotations of the
+     * token and no message. If the ring changes meanwhile, it starts again in the next ring.
+     */
+    void barrier(Runnable reached);
+
+    /** Returns the configuration in force. Also before the node starts. */
+    ClusterConfig config();
+
+    /** Whether the node has quorum. When a view is reported, this is the decision for its ring. */
+    boolean isQuorate();
+
+    /** Returns the event loop. An exception thrown by a task or an alarm stops the node. Any thread. */
+    EventLoop loop();
+
+    /** Receives the events of the group in the order of the ring. */
+    interface Listener {
+        /**
+         * The order of the ring has ended. Messages between this and the next view may not reach all members, and some
+         * members may receive others.
+         */
+        void orderEnded();
+
+        /** The node has accepted the token. Between two calls in one ring, every other node has accepted it. */
+        default void tokenAccepted(long atNanos) {}
+
+        /** The quorum device has voted for the ring with this sequence, or may vote for others. Also called before the first view. */
+        default void deviceVote(long ring, boolean granted) {}
+
+        /**
+         * The group has these members. Called for each new ring, when its members are synchronised, and for each change
+         * of the group within a ring. The first view is the one in which this member has joined.
+         *
+         * @param ring the sequence of the ring, unsigned; grows from ring to ring, also across restarts
+         * @param change 0 for the first view of a ring; grows with each change. All members of the group, and no two
+         *     views of a ring, have the same number
+         * @param members ascending, this one included
+         */
+        void view(long ring, long change, List<GroupMember> members);
+
+        /** A message of a member. The receiver owns {@code payload}. */
+        void message(GroupMember sender, byte[] payload);
+    }
+}

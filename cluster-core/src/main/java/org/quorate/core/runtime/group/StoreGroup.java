@@ -1,0 +1,194 @@
+package org.quorate.core.runtime.group;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.Group;
+import org.quorate.GroupChange;
+import org.quorate.GroupMember;
+import org.quorate.NodeId;
+import org.quorate.SendResult;
+import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.group.GroupService;
+import org.quorate.spi.EventLoop;
+import org.quorate.spi.QuorumState;
+
+/**
+ * The {@link ReplicaGroup} of a node: derives the views of the group from the events of the node. It counts the changes
+ * of the group also while this node has no member in it, so that all members give a view the same number. Confined to
+ * the event loop.
+ */
+public final class StoreGroup implements ReplicaGroup {
+    /** Name of the group. */
+    public static final String NAME = GroupService.STORE_GROUP;
+
+    /** The node that the member belongs to. */
+    public interface Node {
+        /**
+         * Joins the group {@link #NAME} as a new member with a random id, and returns that member. Its messages go to
+         * {@link #message}.
+         */
+        GroupMember join();
+
+        /** Lets the member leave that joined last. */
+        void leave();
+
+        /** Sends a message of the member that joined last. */
+        SendResult send(byte[] payload);
+
+        /** The same as {@link ReplicaGroup#onRoom}. */
+        void onRoom(Runnable listener);
+
+        /** Passes a {@link org.quorate.core.protocol.NodeInput.Barrier} to the node's engine. */
+        void requestBarrier();
+
+        /** The same as {@link ReplicaGroup#loop}. */
+        EventLoop loop();
+    }
+
+    private final Node node;
+    private final ArrayDeque<Runnable> barriers = new ArrayDeque<>();
+    private @Nullable Listener listener;
+    private @Nullable GroupMember self;
+    private List<GroupMember> members = List.of();
+    private long ring;
+    private long change;
+    private ClusterConfig config;
+    private boolean isQuorate;
+    /** The ring that has the vote of the quorum device. */
+    private OptionalLong votedRing = OptionalLong.empty();
+    /** Whether the order of the ring holds, so that all members see the same changes. */
+    private boolean ordered;
+    /** Whether the listener has received a view. */
+    private boolean joined;
+
+    /** Creates a group that is closed. The caller passes the events of the node to it. */
+    public StoreGroup(Node node, ClusterConfig config) {
+        this.node = node;
+        this.config = config;
+    }
+
+    @Override
+    public ClusterConfig config() {
+        return config;
+    }
+
+    @Override
+    public boolean isQuorate() {
+        return isQuorate;
+    }
+
+    @Override
+    public GroupMember open(Listener receiver) {
+        if (listener != null) throw new IllegalStateException("the group " + NAME + " is open");
+        listener = receiver;
+        GroupMember joining = node.join();
+        self = joining;
+        return joining;
+    }
+
+    @Override
+    public void close() {
+        if (listener == null) return;
+        listener = null;
+        joined = false;
+        node.leave();
+    }
+
+    @Override
+    public SendResult send(byte[] payload) {
+        if (payload.length > Group.MAX_MESSAGE_BYTES) return SendResult.TOO_LARGE;
+        return listener == null ? SendResult.CLOSED : node.send(payload);
+    }
+
+    @Override
+    public void onRoom(Runnable receiver) {
+        node.onRoom(receiver);
+    }
+
+    @Override
+    public void barrier(Runnable reached) {
+        barriers.add(reached);
+        node.requestBarrier();
+    }
+
+    @Override
+    public EventLoop loop() {
+        return node.loop();
+    }
+
+    /** Whether a node has a member in the group. */
+    public boolean hasMember(NodeId id) {
+        return members.stream().anyMatch(each -> each.node().equals(id));
+    }
+
+    // events of the node
+
+    /** This configuration is now in force. */
+    public void configure(ClusterConfig changed) {
+        config = changed;
+    }
+
+    /** The quorum decision has changed within a ring. */
+    public void quorumChanged(QuorumState quorum) {
+        isQuorate = quorum.isQuorate();
+    }
+
+    /** The quorum device has voted for a ring of this node, or may vote for others. */
+    public void deviceVote(long ringSequence, boolean granted) {
+        votedRing = granted ? OptionalLong.of(ringSequence) : OptionalLong.empty();
+        if (listener != null) listener.deviceVote(ringSequence, granted);
+    }
+
+    /** The token of the operational ring was accepted. */
+    public void tokenAccepted(long atNanos) {
+        if (joined && listener != null) listener.tokenAccepted(atNanos);
+    }
+
+    /** The agreed order of the ring has ended. */
+    public void orderEnded() {
+        boolean first = ordered;
+        ordered = false;
+        if (first && joined && listener != null) listener.orderEnded();
+    }
+
+    /** A new ring is synchronised. */
+    public void viewInstalled(RingView view) {
+        ring = view.ringId().sequence();
+        change = 0;
+        isQuorate = view.quorum().isQuorate();
+        ordered = true;
+        report();
+    }
+
+    /** The group has changed. */
+    public void changed(GroupChange event) {
+        members = event.members();
+        change++;
+        if (ordered) report();
+    }
+
+    private void report() {
+        if (listener == null) return;
+        if (members.contains(self)) {
+            if (!joined) listener.deviceVote(votedRing.orElse(ring), votedRing.isPresent());
+            joined = true;
+            listener.view(ring, change, members);
+        } else if (joined) { // this node is leaving: the others go on without it
+            joined = false;
+            listener.orderEnded();
+        }
+    }
+
+    /** A message of the group was delivered. */
+    public void message(GroupMember sender, byte[] payload) {
+        if (joined && listener != null) listener.message(sender, payload);
+    }
+
+    /** The {@code count} oldest barriers were reached. */
+    public void barriersReached(int count) {
+        for (int i = 0; i < count; i++) barriers.remove().run();
+    }
+}

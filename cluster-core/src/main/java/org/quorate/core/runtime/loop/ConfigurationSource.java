@@ -1,0 +1,36 @@
+package org.quorate.core.runtime.loop;
+
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.ReloadReport;
+
+/**
+ * Provides the configuration of a running node when the cluster reloads, usually from the original files.
+ */
+@FunctionalInterface
+public interface ConfigurationSource {
+    /**
+     * Reads the configuration and its key. Called on a thread of the node, one call at a time; may block. The node
+     * keeps its place in the ring for at most a quarter of the token timeout meanwhile, so reading should not take
+     * longer.
+     *
+     * @return the complete configuration
+     * @throws ClusterException if the configuration is unreadable or invalid; the node keeps its current one
+     */
+    Fresh read();
+
+    /** Whether the cluster keeps the configuration up to date while the node runs. */
+    default boolean followsCluster() {
+        return false;
+    }
+
+    /**
+     * A configuration and its key.
+     *
+     * @param config if it does not list this node, the node leaves and stops. The {@link ReloadReport} names settings
+     *     that a running node cannot change
+     * @param key the cluster's secret key, 128 to 4096 bytes; empty if crypto is off. The node takes over the array and
+     *     wipes it
+     */
+    record Fresh(ClusterConfig config, byte[] key) {}
+}

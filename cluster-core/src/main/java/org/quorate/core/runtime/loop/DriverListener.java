@@ -1,0 +1,63 @@
+package org.quorate.core.runtime.loop;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.GroupChange;
+import org.quorate.LinkStatus;
+import org.quorate.NodeId;
+import org.quorate.ReloadReport;
+import org.quorate.core.protocol.NodeEffect;
+import org.quorate.core.protocol.RingView;
+import org.quorate.spi.QuorumState;
+
+/** Receives the events of a {@link NodeDriver} in order, on the event loop. */
+public interface DriverListener {
+    /** The engine has processed an input or a deadline. Its effects follow, and then {@link #stepped}. */
+    void stepping();
+
+    /** The effects were performed, or one of them has failed. */
+    void stepped();
+
+    void viewInstalled(RingView view);
+
+    void orderEnded();
+
+    void tokenAccepted(long atNanos);
+
+    void barriersReached(int count);
+
+    void quorumChanged(QuorumState quorum);
+
+    void groupChanged(String group, GroupChange change);
+
+    void groupMessage(NodeEffect.GroupMessage delivered);
+
+    void sendFailed(long ticket, ClusterException.Code reason, String why);
+
+    void quorumAnswered(long ticket, Optional<String> refusal, QuorumState state);
+
+    /** A link went up or down, or its diagnosis changed. */
+    void linkChanged(LinkStatus link);
+
+    /** The process of a peer has exited, or the peer is reachable again. */
+    void peerExited(NodeId peer, boolean hasExited);
+
+    void configurationApplied(ClusterConfig config);
+
+    void reloadEnded(List<Long> tickets, Optional<String> refusal, ReloadReport report);
+
+    /** Other nodes have a newer configuration, which this node needs soon. */
+    void outdated();
+
+    void paused(Duration atLeast);
+
+    /** The node has left the cluster. This is the last event. */
+    void left();
+
+    /** The node has stopped. This is the last event. */
+    void stopped(ClusterException.Code reason, String why, @Nullable Throwable cause);
+}

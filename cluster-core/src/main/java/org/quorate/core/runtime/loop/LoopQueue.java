@@ -1,0 +1,112 @@
+package org.quorate.core.runtime.loop;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.core.protocol.NodeInput;
+import org.quorate.spi.EventLoop;
+
+/**
+ * The node's event loop for all other threads, from the creation of the node on: requests wait in order until the loop
+ * exists. After the node has stopped, they are dropped: their callers have already been notified. An exception thrown
+ * by a task or an alarm stops the node. Thread-safe.
+ */
+public final class LoopQueue implements EventLoop {
+    private interface Request {
+        void runOn(NodeDriver driver);
+    }
+
+    private record Running(EventLoop loop, NodeDriver driver) {
+        void forward(Request request) {
+            loop.execute(() -> request.runOn(driver));
+        }
+    }
+
+    private final ReentrantLock lock = new ReentrantLock();
+    /** Bounded by {@link org.quorate.core.runtime.group.InFlightMessages}, {@link org.quorate.core.runtime.callback.PendingRequests} and the number of groups. */
+    private final ArrayDeque<Request> early = new ArrayDeque<>(); // guarded by lock
+
+    private volatile @Nullable Running running; // changed under lock
+    private boolean closed; // guarded by lock
+
+    @Override
+    public void execute(Runnable task) {
+        add(driver -> driver.run(task));
+    }
+
+    /** Runs a task that may bring the engine's deadline forward. */
+    public void executeAndTick(Runnable task) {
+        add(driver -> {
+            driver.run(task);
+            driver.run(driver::wake);
+        });
+    }
+
+    /** Passes an input to the engine. */
+    public void submit(NodeInput input) {
+        add(driver -> driver.submit(input));
+    }
+
+    /** Passes an input to the engine that is created on the event loop. */
+    public void submit(Supplier<NodeInput> input) {
+        add(driver -> driver.submit(input.get()));
+    }
+
+    /** Connects the queue to the event loop and forwards the waiting requests first. */
+    public void open(EventLoop eventLoop, NodeDriver nodeDriver) {
+        lock.lock();
+        try {
+            Running opened = new Running(eventLoop, nodeDriver);
+            running = opened;
+            for (Request request; (request = early.poll()) != null; ) opened.forward(request);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public long nowNanos() {
+        return running().loop.nowNanos();
+    }
+
+    @Override
+    public Alarm newAlarm(Runnable action) {
+        Running present = running();
+        return present.loop.newAlarm(() -> present.driver.run(action));
+    }
+
+    private Running running() {
+        Running present = running;
+        if (present == null) throw new IllegalStateException("the node is not running");
+        return present;
+    }
+
+    @Override
+    public boolean inLoop() {
+        Running present = running;
+        return present != null && present.loop.inLoop();
+    }
+
+    public void close() {
+        lock.lock();
+        try {
+            closed = true;
+            early.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void add(Request request) {
+        lock.lock();
+        try {
+            if (closed) return;
+            Running present = running;
+            if (present == null) early.add(request);
+            else present.forward(request);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,528 @@
+package org.quorate.core.runtime.loop;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.GroupChange;
+import org.quorate.LinkDiagnosis;
+import org.quorate.LinkStatus;
+import org.quorate.NodeId;
+import org.quorate.ReloadReport;
+import org.quorate.RingId;
+import org.quorate.core.protocol.NodeEffect;
+import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.RingView;
+import org.quorate.core.runtime.jfr.FlightLog;
+import org.quorate.core.runtime.jfr.FlightLogs;
+import org.quorate.engine.BrokenInvariantException;
+import org.quorate.engine.Engine;
+import org.quorate.internal.StateStore;
+import org.quorate.spi.EventLoop;
+import org.quorate.spi.KeyChange;
+import org.quorate.spi.QuorumState;
+import org.quorate.spi.TransportListener;
+import org.quorate.spi.TransportSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a node's engine on the transport's event loop: passes it packets, requests and time, and performs its effects in
+ * order. After a persist effect, the next effects wait until the value is durable. After an effect that reads the
+ * configuration, they wait until it is read or a timeout expires. The engine continues to receive inputs meanwhile.
+ * Confined to the event loop except for {@link #begin}.
+ *
+ * <p>Any exception thrown on the event loop is logged and stops the node.
+ */
+public final class NodeDriver implements TransportListener, NodeEffect.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDriver.class);
+    /** How long a node may work with an older configuration than the others. */
+    private static final long CATCH_UP_NANOS = 20_000_000_000L;
+
+    private final NodeId self;
+    private final Engine<NodeInput, NodeEffect> engine;
+    private final StateStore store;
+    private final DriverListener events;
+    private volatile FlightLog flight = FlightLog.SILENT; // set on the loop
+    private final ConfigReader reader;
+    private final EffectQueue<NodeEffect> effects = new EffectQueue<>();
+    private final Consumer<NodeEffect> performer = this::apply;
+    public final LongestPause longestPause = new LongestPause();
+
+    private @Nullable TransportSession session;
+    private @Nullable KeyChange keyChange;
+    private EventLoop.@Nullable Alarm alarm;
+    /** Stops the node if it does not get the newer configuration of the others. */
+    private EventLoop.@Nullable Alarm outdatedAlarm;
+
+    private String outdated = "";
+    private long neededVersion;
+    private EventLoop.@Nullable Alarm holdAlarm;
+    private long alarmAtNanos = Long.MAX_VALUE;
+    private boolean holding;
+    private boolean stopped;
+
+    public NodeDriver(
+            NodeId self,
+            Engine<NodeInput, NodeEffect> engine,
+            StateStore store,
+            DriverListener events,
+            ConfigReader reader) {
+        this.reader = reader;
+        this.self = self;
+        this.engine = engine;
+        this.store = store;
+        this.events = events;
+    }
+
+    /**
+     * Starts on the event loop of {@code opened}. Reports of the transport before that are dropped. Any thread, once.
+     */
+    public void begin(TransportSession opened, long savedRingSequence) {
+        EventLoop loop = opened.loop();
+        loop.execute(() -> guarded(() -> {
+            session = opened;
+            flight = FlightLogs.open(
+                    self, reader -> loop.execute(() -> guarded(() -> reader.accept(opened.counters()))));
+            alarm = loop.newAlarm(() -> guarded(this::wake));
+            holdAlarm = loop.newAlarm(() -> guarded(this::endHold));
+            outdatedAlarm = loop.newAlarm(() -> guarded(() -> fail(Code.CONFIG_VERSION_MISMATCH, outdated, null)));
+            step(opened, new NodeInput.Start(savedRingSequence));
+        }));
+    }
+
+    /** Runs {@code task} on the event loop. An exception stops the node. Does nothing after the node has stopped. */
+    void run(Runnable task) {
+        guarded(task);
+    }
+
+    /** Passes an input to the engine. */
+    void submit(NodeInput input) {
+        if (stopped || session == null) return;
+        try {
+            step(session, input);
+        } catch (Throwable broken) {
+            fail(broken);
+        }
+    }
+
+    /** Returns the number of effects that wait for a write. */
+    public int heldEffects() {
+        return effects.size();
+    }
+
+    /** Stops without notifying the application: the node is being closed. */
+    void halt() {
+        stopped = true;
+        effects.clear();
+        reader.close();
+        if (alarm != null) alarm.setAt(Long.MAX_VALUE);
+        if (holdAlarm != null) holdAlarm.setAt(Long.MAX_VALUE);
+        if (outdatedAlarm != null) outdatedAlarm.setAt(Long.MAX_VALUE);
+        flight.close();
+    }
+
+    /** Closes the flight recorder log if the event loop stopped without {@link #halt}. Any thread. */
+    public void endRecording() {
+        flight.close();
+    }
+
+    private void step(TransportSession open, NodeInput input) {
+        long now = open.loop().nowNanos();
+        longestPause.observe(now, alarmAtNanos);
+        engine.step(now, input, effects);
+        perform();
+    }
+
+    /** Lets the engine do the work that is due. */
+    void wake() {
+        long due = alarmAtNanos;
+        alarmAtNanos = Long.MAX_VALUE;
+        if (session == null) return;
+        long now = session.loop().nowNanos();
+        longestPause.observe(now, due);
+        engine.tick(now, effects);
+        perform();
+    }
+
+    private void apply(NodeEffect effect) {
+        if (!stopped) effect.applyTo(this);
+    }
+
+    private void perform() {
+        events.stepping();
+        try {
+            effects.drain(performer);
+        } finally {
+            events.stepped();
+        }
+        if (effects.hasOverflowed())
+            fail(
+                    Code.STORAGE_FAILED,
+                    "more than " + EffectQueue.MAX_HELD
+                            + " effects are waiting for a write to the disk, which does not complete; check the disk",
+                    null);
+
+        long deadline = engine.deadlineNanos();
+        if (stopped || alarm == null || deadline == alarmAtNanos) return;
+        alarmAtNanos = deadline;
+        alarm.setAt(deadline);
+    }
+
+    /** Runs {@code action}; if it throws, even an {@link Error}, the node stops. */
+    private void guarded(Runnable action) {
+        if (stopped) return;
+        try {
+            action.run();
+        } catch (Throwable broken) {
+            fail(broken);
+        }
+    }
+
+    private void fail(Throwable broken) {
+        fail(
+                Code.INTERNAL_ERROR,
+                "internal error: " + broken + "; the node has stopped and keeps its files. Send this message, the"
+                        + " node's log and the file from 'quorate support-bundle' to the maintainers",
+                broken);
+    }
+
+    private void fail(Code reason, String why, @Nullable Throwable cause) {
+        if (stopped) return;
+        halt();
+        events.stopped(reason, why, cause);
+    }
+
+    /** Returns the present links. On the event loop. */
+    public List<LinkStatus> links() {
+        return session == null ? List.of() : session.links();
+    }
+
+    // reports of the transport
+
+    @Override
+    public void received(NodeId from, ByteBuffer message) {
+        byte[] copy = new byte[message.remaining()];
+        message.get(message.position(), copy);
+        submit(new NodeInput.Packet(copy));
+    }
+
+    @Override
+    public void linkChanged(LinkStatus link) {
+        guarded(() -> {
+            LOG.info(
+                    "node {}: link {} to node {} is {}: {}",
+                    self,
+                    link.link(),
+                    link.peer(),
+                    link.isUp() ? "up" : "down",
+                    link.message());
+            flight.linkChanged(link);
+            events.linkChanged(link);
+        });
+    }
+
+    @Override
+    public void linkDiagnosed(LinkStatus link) {
+        guarded(() -> {
+            LinkDiagnosis found = link.diagnosis();
+            if (found.kind().isTrouble()) LOG.warn("node {}: {}", self, found.message());
+            else LOG.info("node {}: {}", self, found.message());
+            flight.linkDiagnosed(link);
+            events.linkChanged(link);
+        });
+    }
+
+    @Override
+    public void mtuChanged(LinkStatus link) {
+        guarded(() -> flight.mtuChanged(link));
+    }
+
+    @Override
+    public void peerChanged(NodeId peer, boolean reachable, String why) {
+        if (!stopped) LOG.info("node {}: node {} is {}: {}", self, peer, reachable ? "reachable" : "unreachable", why);
+        guarded(() -> flight.peerChanged(peer, reachable, why));
+        if (reachable) guarded(() -> events.peerExited(peer, false));
+        if (reachable) submit(new NodeInput.PeerReachable(peer));
+    }
+
+    @Override
+    public void peerGone(NodeId peer) {
+        if (!stopped) LOG.info("node {}: the process of node {} has exited", self, peer);
+        guarded(() -> events.peerExited(peer, true));
+        submit(new NodeInput.PeerGone(peer));
+    }
+
+    @Override
+    public void hostsSilent(Map<NodeId, Duration> silences) {
+        submit(new NodeInput.HostsSilent(Map.copyOf(silences)));
+    }
+
+    @Override
+    public void newKeySeen(NodeId peer) {
+        submit(new NodeInput.LoadedKeySeen());
+    }
+
+    @Override
+    public void nodeIdClash(String evidence) {
+        guarded(() -> fail(
+                Code.NODE_ID_CLASH,
+                "another process uses node id " + self + " (" + evidence + "); give one of them another id",
+                null));
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        guarded(() -> {
+            if (cause instanceof ClusterException known) fail(known.code(), String.valueOf(known.getMessage()), known);
+            else if (cause instanceof BrokenInvariantException) fail(cause);
+            else fail(Code.INTERNAL_ERROR, "the transport failed: " + cause, cause);
+        });
+    }
+
+    // effects of the engine
+
+    @Override
+    public void send(NodeId target, byte[] packet) {
+        if (session != null) session.send(target, ByteBuffer.wrap(packet));
+    }
+
+    @Override
+    public void sendToAll(byte[] packet) {
+        if (session != null) session.sendToAll(ByteBuffer.wrap(packet));
+    }
+
+    @Override
+    public void sendToOthers(byte[] packet) {
+        if (session != null) session.sendToOthers(ByteBuffer.wrap(packet));
+    }
+
+    @Override
+    public void sendAgain(NodeId target, byte[] packet) {
+        if (session != null) session.sendAgain(target, ByteBuffer.wrap(packet));
+    }
+
+    @Override
+    public void sendElsewhere(NodeId target, byte[] packet) {
+        if (session != null) session.sendElsewhere(target, ByteBuffer.wrap(packet));
+    }
+
+    @Override
+    public void sendToOthersAgain(byte[] packet) {
+        if (session != null) session.sendToOthersAgain(ByteBuffer.wrap(packet));
+    }
+
+    @Override
+    public void persist(String name, byte[] value) {
+        TransportSession open = session;
+        if (open == null) return;
+        effects.hold();
+        EventLoop loop = open.loop();
+        store.write(name, value).whenComplete((done, failure) -> {
+            if (loop.inLoop()) written(name, failure);
+            else loop.execute(() -> written(name, failure));
+        });
+    }
+
+    private void written(String name, @Nullable Throwable failure) {
+        guarded(() -> {
+            if (failure != null)
+                fail(
+                        Code.STORAGE_FAILED,
+                        name + " could not be written to disk (" + failure
+                                + "); check the disk, then start the node again",
+                        failure);
+            effects.release();
+            perform();
+        });
+    }
+
+    @Override
+    public void readConfiguration(long number, long holdNanos) {
+        TransportSession open = session;
+        EventLoop.Alarm timeout = holdAlarm;
+        if (open == null || timeout == null) return;
+        holding = true;
+        effects.hold();
+        timeout.setAt(open.loop().nowNanos() + holdNanos);
+        reader.read(
+                open.loop(),
+                answer -> guarded(() -> {
+                    step(open, answer.input(number));
+                    endHold();
+                }));
+    }
+
+    /** Performs the held effects, because the configuration was read or the time for reading it has passed. */
+    private void endHold() {
+        if (!holding) return;
+        holding = false;
+        if (holdAlarm != null) holdAlarm.setAt(Long.MAX_VALUE);
+        effects.release();
+        perform();
+    }
+
+    @Override
+    public void loadKey() {
+        if (session == null) return;
+        NodeInput answer;
+        try {
+            keyChange = reader.beginKeyChange(session);
+            answer = new NodeInput.KeyLoaded();
+        } catch (ClusterException refused) {
+            answer = new NodeInput.KeyRefused(String.valueOf(refused.getMessage()));
+        }
+        submit(answer);
+    }
+
+    @Override
+    public void changeLinks() {
+        if (session == null) return;
+        NodeInput answer;
+        try {
+            answer = new NodeInput.LinksChanged(reader.changeLinks(session));
+        } catch (ClusterException refused) {
+            answer = new NodeInput.LinksRefused(String.valueOf(refused.getMessage()));
+        }
+        submit(answer);
+    }
+
+    @Override
+    public void useKey() {
+        if (keyChange == null) throw new IllegalStateException("no new key was read");
+        keyChange.activate();
+        flight.keyChanged("the new key encrypts frames");
+    }
+
+    @Override
+    public void dropKey() {
+        if (keyChange == null) throw new IllegalStateException("no new key was read");
+        keyChange.close();
+        keyChange = null;
+        flight.keyChanged("the old key was removed");
+    }
+
+    @Override
+    public void outdated(long version, String why) {
+        TransportSession open = session;
+        if (open == null || outdatedAlarm == null || !reader.followsCluster()) {
+            stop(Code.CONFIG_VERSION_MISMATCH, why);
+            return;
+        }
+        LOG.info("node {}: {}; waiting for it", self, why);
+        outdated = why;
+        neededVersion = version;
+        events.outdated();
+        outdatedAlarm.setAt(open.loop().nowNanos() + CATCH_UP_NANOS);
+    }
+
+    @Override
+    public void configurationApplied(ClusterConfig config) {
+        if (outdatedAlarm != null && Long.compareUnsigned(config.configVersion(), neededVersion) >= 0)
+            outdatedAlarm.setAt(Long.MAX_VALUE);
+        reader.applied(config);
+        events.configurationApplied(config);
+    }
+
+    @Override
+    public void reloadEnded(List<Long> tickets, Optional<String> refusal, ReloadReport report) {
+        reader.discard();
+        events.reloadEnded(tickets, refusal, report);
+    }
+
+    @Override
+    public void discardPending() {
+        if (session != null) session.discardPending(messages -> submit(new NodeInput.Discarded(messages)));
+    }
+
+    @Override
+    public void viewInstalled(RingView view) {
+        LOG.info(
+                "node {}: view {}: members {}, joined {}, left {}; {}",
+                self,
+                view.ringId(),
+                view.members(),
+                view.joined(),
+                view.left(),
+                view.quorum().message());
+        flight.viewInstalled(view);
+        events.viewInstalled(view);
+    }
+
+    @Override
+    public void orderEnded() {
+        events.orderEnded();
+    }
+
+    @Override
+    public void tokenAccepted(long atNanos) {
+        events.tokenAccepted(atNanos);
+    }
+
+    @Override
+    public void barriersReached(int count) {
+        events.barriersReached(count);
+    }
+
+    @Override
+    public void quorumChanged(QuorumState quorum) {
+        LOG.info("node {}: {}: {}", self, quorum.isQuorate() ? "quorate" : "not quorate", quorum.message());
+        flight.quorumChanged(quorum);
+        events.quorumChanged(quorum);
+    }
+
+    @Override
+    public void quorumAnswered(long ticket, Optional<String> refusal, QuorumState state) {
+        events.quorumAnswered(ticket, refusal, state);
+    }
+
+    @Override
+    public void groupChanged(String group, GroupChange change) {
+        events.groupChanged(group, change);
+    }
+
+    @Override
+    public void groupMessage(NodeEffect.GroupMessage delivered) {
+        events.groupMessage(delivered);
+    }
+
+    @Override
+    public void sendFailed(long ticket, Code reason, String why) {
+        events.sendFailed(ticket, reason, why);
+    }
+
+    @Override
+    public void note(boolean warning, String message) {
+        flight.noted(warning, message);
+        if (warning) LOG.warn("node {}: {}", self, message);
+        else LOG.info("node {}: {}", self, message);
+    }
+
+    @Override
+    public void paused(Duration atLeast) {
+        flight.paused(atLeast);
+        events.paused(atLeast);
+    }
+
+    @Override
+    public void tokenLost(RingId ringId, String phase) {
+        flight.tokenLost(ringId, phase);
+    }
+
+    @Override
+    public void left() {
+        halt();
+        events.left();
+    }
+
+    @Override
+    public void stop(Code reason, String why) {
+        fail(reason, why, null);
+    }
+}

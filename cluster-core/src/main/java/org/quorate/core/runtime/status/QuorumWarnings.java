@@ -1,0 +1,44 @@
+package org.quorate.core.runtime.status;
+
+import java.util.List;
+import java.util.Map;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.NodeId;
+import org.quorate.spi.QuorumProvider;
+import org.quorate.spi.QuorumSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns the quorum provider's warnings about the configuration, and logs new ones. Confined to the event loop once
+ * the node runs.
+ */
+public final class QuorumWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumWarnings.class);
+
+    private final QuorumProvider provider;
+    private final NodeId self;
+    private final Map<String, byte[]> memory;
+    private List<String> logged = List.of();
+
+    public QuorumWarnings(QuorumProvider provider, NodeId self, Map<String, byte[]> memory) {
+        this.provider = provider;
+        this.self = self;
+        this.memory = memory;
+    }
+
+    /** Returns the warnings about {@code config}, one message each. */
+    List<String> of(ClusterConfig config) {
+        List<String> warnings;
+        try {
+            warnings = provider.warnings(
+                    new QuorumSettings(self, config.nodes(), config.quorumOptions(), Map.copyOf(memory)));
+        } catch (ClusterException contradiction) { // the provider keeps its current settings
+            warnings = List.of("the new quorum settings are invalid and not used: " + contradiction.getMessage());
+        }
+        for (String warning : warnings) if (!logged.contains(warning)) LOG.warn("node {}: {}", self, warning);
+        logged = List.copyOf(warnings);
+        return logged;
+    }
+}

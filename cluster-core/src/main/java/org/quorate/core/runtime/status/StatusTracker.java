@@ -1,0 +1,172 @@
+package org.quorate.core.runtime.status;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.LinkStatus;
+import org.quorate.Member;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.PeerStatus;
+import org.quorate.QuorumExplanation.MissingNode;
+import org.quorate.core.protocol.RingView;
+import org.quorate.core.runtime.status.Snapshots.MemberSnapshot;
+import org.quorate.core.runtime.status.Snapshots.QuorumSnapshot;
+import org.quorate.core.runtime.status.Snapshots.StatusSnapshot;
+import org.quorate.core.runtime.status.Snapshots.ViewSnapshot;
+import org.quorate.core.system.SoftwareVersion;
+import org.quorate.spi.QuorumState;
+import org.quorate.spi.QuorumState.NodeVotes;
+
+/**
+ * Tracks the membership, since when nodes are missing, and the attributes and versions of the members, and creates the
+ * values of the API from them. Confined to the event loop.
+ */
+public final class StatusTracker {
+    private static final Pattern VERSION = Pattern.compile("[\\w.+-]{1,64}");
+
+    private ClusterConfig config;
+    private final NodeId self;
+    private final Clock clock;
+    private final Map<NodeId, Instant> missingSince = new HashMap<>();
+    private final Map<NodeId, Instant> exits = new HashMap<>();
+    private final Map<NodeId, Map<String, String>> attributes = new HashMap<>();
+    private final Map<NodeId, String> versions = new HashMap<>();
+    private @Nullable QuorumWarnings quorumWarnings;
+    private List<String> warnings = List.of();
+    private @Nullable RingView view;
+
+    public StatusTracker(ClusterConfig config, NodeId self, Clock clock) {
+        this.config = config;
+        this.self = self;
+        this.clock = clock;
+        versions.put(self, SoftwareVersion.TEXT);
+    }
+
+    /** Applies a new configuration. */
+    public void configure(ClusterConfig changed) {
+        config = changed;
+        missingSince.keySet().removeIf(node -> changed.node(node).isEmpty());
+        exits.keySet().removeIf(node -> changed.node(node).isEmpty());
+        findWarnings();
+    }
+
+    /** Sets the source of the quorum provider's warnings. */
+    public void warn(QuorumWarnings ofProvider) {
+        quorumWarnings = ofProvider;
+        findWarnings();
+    }
+
+    private void findWarnings() {
+        if (quorumWarnings != null) warnings = quorumWarnings.of(config);
+    }
+
+    /** Applies a new membership. Members of the previous view that are not in this one are missing from now on. */
+    public void install(RingView next) {
+        if (view != null)
+            for (NodeId member : view.members())
+                if (!next.members().contains(member)) missingSince.put(member, clock.instant());
+        next.members().forEach(missingSince::remove);
+        attributes.keySet().removeIf(node -> isForgotten(node, next));
+        versions.keySet().removeIf(node -> isForgotten(node, next));
+        view = next;
+    }
+
+    /** Notes that the process of a node has exited, or that it is reachable again. */
+    public void setExited(NodeId node, boolean hasExited) {
+        if (hasExited) exits.putIfAbsent(node, clock.instant());
+        else exits.remove(node);
+    }
+
+    private boolean isForgotten(NodeId node, RingView next) {
+        return !node.equals(self)
+                && (next.joined().contains(node) || !next.members().contains(node));
+    }
+
+    /** Applies the attributes of a member. Returns whether they have changed. */
+    public boolean setAttributes(NodeId node, Map<String, String> values) {
+        Map<String, String> former = attributes.put(node, values);
+        return !values.equals(former == null ? Map.of() : former);
+    }
+
+    /** Applies the version that a member announces. A text that cannot be a version counts as none. Returns whether it
+     * has changed. */
+    public boolean setVersion(NodeId node, String version) {
+        if (!VERSION.matcher(version).matches()) return versions.remove(node) != null;
+        return !version.equals(versions.put(node, version));
+    }
+
+    /** Returns the present view with {@code quorum}. */
+    public ViewSnapshot view(QuorumState quorum) {
+        RingView present = view;
+        if (present == null) throw new IllegalStateException("no membership has been formed yet");
+        return new ViewSnapshot(
+                present.ringId(),
+                members(present.members(), quorum),
+                members(present.joined(), quorum),
+                members(present.left(), quorum),
+                quorum(quorum));
+    }
+
+    private List<Member> members(List<NodeId> ids, QuorumState quorum) {
+        Map<NodeId, Integer> announced = new HashMap<>();
+        for (NodeVotes votes : quorum.votes()) announced.put(votes.node(), votes.votes());
+        return ids.stream().map(id -> member(id, announced.get(id))).toList();
+    }
+
+    private Member member(NodeId id, @Nullable Integer votes) {
+        Optional<NodeConfig> listed = config.node(id);
+        return new MemberSnapshot(
+                id,
+                listed.map(NodeConfig::displayName).orElseGet(id::toString),
+                votes != null ? votes : listed.map(NodeConfig::votes).orElse(0),
+                listed.map(NodeConfig::addresses).orElseGet(() -> Collections.unmodifiableSortedMap(new TreeMap<>())),
+                attributes.getOrDefault(id, Map.of()),
+                Optional.ofNullable(versions.get(id)));
+    }
+
+    /** Returns {@code state} with the missing nodes. */
+    public QuorumSnapshot quorum(QuorumState state) {
+        List<NodeId> present = view == null ? List.of() : view.members();
+        List<MissingNode> missing = config.nodes().stream()
+                .filter(n -> !present.contains(n.id()))
+                .map(n -> new MissingNode(member(n.id(), null), Optional.ofNullable(missingSince.get(n.id()))))
+                .toList();
+        int listed = members(present, state).stream().mapToInt(Member::votes).sum()
+                + missing.stream().mapToInt(each -> each.node().votes()).sum();
+        return new QuorumSnapshot(state, missing, listed, warnings);
+    }
+
+    /** Creates a snapshot. Adds up counters of the same name. */
+    public StatusSnapshot snapshot(
+            QuorumState quorum, List<PeerStatus> peers, List<LinkStatus> links, List<Map<String, Long>> counters) {
+        TreeMap<String, Long> sums = new TreeMap<>();
+        for (Map<String, Long> each : counters) each.forEach((name, value) -> sums.merge(name, value, Long::sum));
+        ViewSnapshot present = view(quorum);
+        Map<NodeId, Instant> exited = new HashMap<>(exits);
+        for (Member each : present.members()) exited.remove(each.id());
+        return new StatusSnapshot(
+                clock.instant(),
+                config.clusterName(),
+                config.configVersion(),
+                config.transport(),
+                config.crypto().isOn(),
+                config.quorumProvider(),
+                present.member(self).orElseThrow(),
+                present,
+                present.quorum(),
+                peers,
+                links,
+                sums,
+                config,
+                exited);
+    }
+}
