@@ -22,6 +22,7 @@
     <module>cluster-transport-knet</module>
     <module>cluster-quorum</module>
     <module>cluster-core</module>
+    <module>extensions/cluster-testkit</module>
     <module>examples</module>
   </modules>
 
@@ -104,6 +105,11 @@
         <artifactId>cluster-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>cluster-testkit</artifactId>
+        <version>${project.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.quorate.ClusterException;
@@ -60,8 +61,8 @@ public abstract class TransportKeysContract {
         Map<TransportProbe, KeyChange> changes = new HashMap<>();
         List<Consumer<TransportProbe>> steps = List.of(
                 node -> changes.put(node, node.session().beginKeyChange(crypto, key)),
-                node -> changes.get(node).activate(),
-                node -> changes.get(node).close());
+                node -> Objects.requireNonNull(changes.get(node)).activate(),
+                node -> Objects.requireNonNull(changes.get(node)).close());
         int sent = first;
         for (int i = 0; i < STEPS; i++) {
             for (int j = 0; j < both.size(); j++) {
