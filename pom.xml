@@ -23,7 +23,11 @@
     <module>cluster-quorum</module>
     <module>cluster-core</module>
     <module>extensions/cluster-testkit</module>
+    <module>extensions/cluster-agent</module>
+    <module>extensions/cluster-console</module>
+    <module>extensions/cluster-cli</module>
     <module>examples</module>
+    <module>qa/system-tests</module>
   </modules>
 
   <properties>
@@ -109,6 +113,21 @@
       <dependency>
         <groupId>org.quorate</groupId>
         <artifactId>cluster-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>cluster-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>cluster-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>cluster-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>
@@ -320,6 +339,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- the programs of examples/measure, with the products that they compare Quorate with -->
+      <id>benchmarks</id>
+      <modules>
+        <module>qa/benchmarks</module>
+      </modules>
+    </profile>
     <profile>
       <!-- adds the Javadoc jars -->
       <id>release</id>

@@ -1,7 +1,4 @@
-/**
- * Programs that use the public API: the command line {@code examples/quorate} ({@link org.quorate.examples.cli}), the
- * agent, which runs one node ({@link org.quorate.examples.agent}), and one package for each example.
- */
+/** Short programs that use the public API, one package for each. */
 @NullMarked
 package org.quorate.examples;
 

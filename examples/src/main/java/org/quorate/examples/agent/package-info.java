@@ -1,8 +1,4 @@
-/**
- * A process that runs one node. {@link org.quorate.examples.agent.Agent} runs it, {@link
- * org.quorate.examples.agent.EventLog} prints its events as JSON, and {@link org.quorate.examples.agent.AdminSocket}
- * accepts requests from local processes of the same user, which use {@link org.quorate.examples.agent.AdminClient}.
- */
+/** Former names of classes that are now in {@code org.quorate.agent}. */
 @NullMarked
 package org.quorate.examples.agent;
 

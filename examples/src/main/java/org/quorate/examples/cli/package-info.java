@@ -1,10 +1,4 @@
-/**
- * The command line of {@code examples/quorate}. It starts in {@link org.quorate.examples.cli.Main}; each command is a
- * class.
- *
- * <p>Exit codes: 0 success, 1 failure with a message on standard error, 2 wrong usage, 3 the node is in no cluster, 4
- * messages of a group were lost. Results go to standard output; commands that print a report accept {@code --json}.
- */
+/** Former names of classes that are now in {@code org.quorate.cli}. */
 @NullMarked
 package org.quorate.examples.cli;
 

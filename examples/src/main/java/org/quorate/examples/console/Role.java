@@ -1,15 +1,12 @@
 package org.quorate.examples.console;
 
-import java.util.Locale;
-
-/** What a user of the console may do. */
+/**
+ * The former name of {@link org.quorate.console.Role}.
+ *
+ * @deprecated use that class, which is in another artifact
+ */
+@Deprecated
 public enum Role {
-    /** Reads everything except join information and the cluster's own entries in the store. */
     VIEWER,
-    /** Reads and changes everything. */
-    ADMIN;
-
-    String word() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    ADMIN
 }

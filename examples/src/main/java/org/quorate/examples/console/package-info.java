@@ -1,8 +1,4 @@
-/**
- * The web console; begin with {@link org.quorate.examples.console.Console}. {@code HttpAdapter} passes requests to
- * {@code ConsoleApi}, which checks them and calls one of the {@code Routes}. Most routes run a command of the agent.
- * {@code LiveData} observes the node for all open pages. The pages are resources of this package.
- */
+/** Former names of classes that are now in {@code org.quorate.console}. */
 @NullMarked
 package org.quorate.examples.console;
 

@@ -1,10 +1,15 @@
 package org.quorate.examples.json;
 
-/** A text is not a valid JSON object; the message describes the error. */
+/**
+ * The former name of {@link org.quorate.agent.json.JsonFormatException}.
+ *
+ * @deprecated use that class, which is in another artifact
+ */
+@Deprecated
 public final class JsonFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    JsonFormatException(String message) {
-        super(message);
+    JsonFormatException(Exception cause) {
+        super(cause.getMessage(), cause);
     }
 }

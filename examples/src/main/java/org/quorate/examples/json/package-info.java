@@ -1,7 +1,4 @@
-/**
- * JSON for the agent's events, its admin socket and {@code --json}. No other package of the examples uses the JSON
- * library.
- */
+/** Former names of classes that are now in {@code org.quorate.agent.json}. */
 @NullMarked
 package org.quorate.examples.json;
 

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.examples.LoopbackAddress;
 import org.quorate.testkit.JavaProgram;
+import org.quorate.testkit.LoopbackAddress;
 
 /** The libraries work as named modules too: found, resolved, and their services loaded by name. */
 class ModulePathTest {

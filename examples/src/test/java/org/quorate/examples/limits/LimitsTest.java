@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
 import org.quorate.StoreEntry;
-import org.quorate.examples.LoopbackAddress;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.LoopbackAddress;
 
 /** The example as two users run it. */
 @Timeout(120)

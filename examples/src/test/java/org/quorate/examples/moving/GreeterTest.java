@@ -15,8 +15,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorate.SingletonService;
-import org.quorate.examples.LoopbackAddress;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.LoopbackAddress;
 
 @Timeout(120)
 class GreeterTest {

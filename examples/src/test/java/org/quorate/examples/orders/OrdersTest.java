@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
-import org.quorate.examples.LoopbackAddress;
+import org.quorate.testkit.LoopbackAddress;
 
 /** The example as two users run it. */
 @Timeout(120)

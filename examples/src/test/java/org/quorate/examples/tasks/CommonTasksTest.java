@@ -17,8 +17,8 @@ import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
 import org.quorate.RequestGroup;
 import org.quorate.Transaction;
-import org.quorate.examples.LoopbackAddress;
 import org.quorate.testkit.FreePort;
+import org.quorate.testkit.LoopbackAddress;
 
 /** The tasks do what they say. */
 @Timeout(120)

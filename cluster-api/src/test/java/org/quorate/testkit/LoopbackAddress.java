@@ -1,0 +1,14 @@
+package org.quorate.testkit;
+
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Random loopback addresses, on which programs can use their default ports. */
+public final class LoopbackAddress {
+    private LoopbackAddress() {}
+
+    /** Returns an address in 127.64.0.0/10 that probably no other program uses. */
+    public static String random() {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return "127." + random.nextInt(64, 128) + "." + random.nextInt(256) + "." + random.nextInt(1, 255);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Benchmarks that compare Quorate with the C library or daemon of the same protocol, under the same load and in the
- * same run.
- */
-@NullMarked
-package org.quorate.examples.bench;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package org.quorate.examples.cli;
-
-import picocli.CommandLine.Command;
-
-/** {@code quorate --data-dir D links}. */
-@Command(name = "links", description = "Shows the state of all links and diagnoses problems.")
-final class LinksCommand extends AgentQuery {}

@@ -1,5 +1,0 @@
-/** The processes of a command that runs under a lock. Linux only. */
-@NullMarked
-package org.quorate.examples.job;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * A tour of the library that needs no configuration. {@link org.quorate.examples.quickstart.Quickstart} runs three
- * nodes in this JVM over two encrypted links, makes a link and then a node fail, and checks each step.
- */
-@NullMarked
-package org.quorate.examples.quickstart;
-
-import org.jspecify.annotations.NullMarked;

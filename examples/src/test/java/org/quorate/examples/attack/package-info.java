@@ -1,5 +1,0 @@
-/** What somebody on the network can do to nodes with the packets that pass by. */
-@NullMarked
-package org.quorate.examples.attack;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package org.quorate.examples.interop;
-
-/** The JVM node has the highest node id: the daemons lead. */
-class JvmNodeAmongDaemonsTest extends OneJvmNodeScenario {
-    JvmNodeAmongDaemonsTest() {
-        super(3);
-    }
-}

@@ -1,0 +1,293 @@
+package org.quorate.agent;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.quorate.ClusterException.Code;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Unix domain socket through which local clients of the same user control the agent. Requests and answers are JSON
+ * objects, one per line.
+ *
+ * <p>One thread serves all clients and never blocks on one of them. The length of a request ({@link
+ * AdminSession#MAX_REQUEST_BYTES}), the unread output ({@link Backlog#MAX_BYTES}) and the time of each client are
+ * limited. Further clients wait while {@link #MAX_CLIENTS} are connected.
+ *
+ * <p>The socket is created in a directory that only the owner can enter. It is moved to its final place after its
+ * permissions are set, so no other user can ever connect.
+ */
+final class AdminSocket implements AutoCloseable, AdminSession.Owner {
+    /** Most clients at a time. */
+    static final int MAX_CLIENTS = 16;
+
+    /** Most further clients that hold a lock or wait for one. */
+    static final int MAX_KEPT_OPEN = 64;
+
+    /** Most requests above {@link AdminSession#ORDINARY_REQUEST_BYTES} that are read at a time. */
+    private static final int MAX_LARGE_REQUESTS = 2;
+
+    private static final long FAILURE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminSocket.class);
+
+    private final Path path;
+    private final Duration clientTimeout;
+    private final Consumer<AdminRequest> handler;
+    private final ServerSocketChannel server;
+    private final Selector selector;
+    private final Thread thread;
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final List<AdminSession> sessions = new ArrayList<>();
+    private final AtomicInteger keptOpen = new AtomicInteger();
+    private volatile boolean closing;
+
+    private AdminSocket(
+            Path path,
+            Duration clientTimeout,
+            Consumer<AdminRequest> handler,
+            ServerSocketChannel server,
+            Selector selector) {
+        this.path = path;
+        this.clientTimeout = clientTimeout;
+        this.handler = handler;
+        this.server = server;
+        this.selector = selector;
+        thread = new Thread(this::serve, "agent-admin");
+        thread.setDaemon(true);
+    }
+
+    /**
+     * Opens {@code agent.sock} in {@code directory}, which is created if it is missing. Replaces the socket of an agent
+     * that has stopped.
+     *
+     * @param clientTimeout how long the client may take to send the request, the agent to answer, and the client to
+     *     read the answer
+     * @param handler is called on the socket's thread and must not block
+     * @throws AdminException if another agent is running on the directory, or the socket cannot be created
+     */
+    static AdminSocket open(Path directory, Duration clientTimeout, Consumer<AdminRequest> handler) {
+        Path path = SocketFile.in(directory);
+        if (SocketFile.isServed(path))
+            throw new AdminException(
+                    "another agent is running on " + directory + "; stop it or choose another data directory");
+        try {
+            ServerSocketChannel server = bind(directory, path);
+            Selector selector = null;
+            boolean done = false;
+            try {
+                server.configureBlocking(false);
+                selector = Selector.open();
+                server.register(selector, SelectionKey.OP_ACCEPT);
+                AdminSocket socket = new AdminSocket(path, clientTimeout, handler, server, selector);
+                socket.thread.start();
+                done = true;
+                return socket;
+            } finally {
+                if (!done) {
+                    if (selector != null) selector.close();
+                    server.close();
+                }
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            throw new AdminException("cannot create the admin socket " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static ServerSocketChannel bind(Path directory, Path path) throws IOException {
+        // The temporary name is shorter than the final one, so the length check holds for both.
+        Path closed = directory.resolve(".sock");
+        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+        Files.createDirectories(closed, PosixFilePermissions.asFileAttribute(ownerOnly));
+        Files.setPosixFilePermissions(closed, ownerOnly);
+        Path temporary = closed.resolve("s");
+        Files.deleteIfExists(temporary);
+        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        try {
+            server.bind(UnixDomainSocketAddress.of(temporary), MAX_CLIENTS);
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+            Files.deleteIfExists(closed);
+            return server;
+        } catch (IOException | RuntimeException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    /** Disconnects the clients, stops the thread and removes the file. Idempotent. */
+    @Override
+    public void close() {
+        if (closing) return;
+        closing = true;
+        selector.wakeup();
+        try {
+            thread.join(TimeUnit.SECONDS.toMillis(2));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public boolean isOwnThread() {
+        return Thread.currentThread() == thread;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        synchronized (tasks) {
+            tasks.add(task);
+        }
+        selector.wakeup();
+    }
+
+    /** Ends all streams with an error. Thread-safe. */
+    void endStreams(String why, String reason) {
+        execute(() -> List.copyOf(sessions).forEach(session -> session.endStream(why, reason)));
+    }
+
+    @Override
+    public Runnable keepOpen() {
+        if (keptOpen.getAndUpdate(count -> Math.min(count + 1, MAX_KEPT_OPEN)) == MAX_KEPT_OPEN)
+            throw new AdminException(
+                    MAX_KEPT_OPEN + " clients of this agent already hold or wait for a lock; see 'quorate leases'",
+                    Code.QUEUE_FULL.name());
+        return keptOpen::decrementAndGet;
+    }
+
+    @Override
+    public boolean hasRoomForLargeRequest() {
+        return sessions.stream().filter(AdminSession::isReadingLargeRequest).count() < MAX_LARGE_REQUESTS;
+    }
+
+    @Override
+    public void closed(AdminSession session) {
+        sessions.remove(session);
+    }
+
+    private void serve() {
+        while (!closing) {
+            try {
+                round();
+            } catch (Throwable failure) { // for example because this process has no file descriptor left
+                pause(failure);
+            }
+        }
+        try {
+            runTasks();
+        } finally {
+            release();
+        }
+    }
+
+    private void round() throws IOException {
+        admitOrWait();
+        if (waitingTasks() > 0) selector.selectNow();
+        else selector.select(millisToNextDeadline());
+        boolean hasNewClient = false;
+        for (SelectionKey key : selector.selectedKeys()) {
+            if (key.attachment() instanceof AdminSession session) ready(session, key);
+            else hasNewClient = true;
+        }
+        selector.selectedKeys().clear();
+        runTasks();
+        for (AdminSession session : List.copyOf(sessions)) session.expire(System.nanoTime());
+        if (hasNewClient) admit(); // last, because it throws if no file descriptor is free
+    }
+
+    /** Accepts no connections at the limit; they wait in the kernel's queue. */
+    private void admitOrWait() {
+        SelectionKey key = server.keyFor(selector);
+        if (key != null) key.interestOps(sessions.size() - keptOpen.get() < MAX_CLIENTS ? SelectionKey.OP_ACCEPT : 0);
+    }
+
+    /** Disconnects the client if its request causes an unexpected exception or error, such as out of memory. */
+    private static void ready(AdminSession session, SelectionKey key) {
+        boolean done = false;
+        try {
+            if (key.isValid()) session.ready(key.readyOps());
+            done = true;
+        } finally {
+            if (!done) session.end();
+        }
+    }
+
+    private void pause(Throwable failure) {
+        try {
+            LOG.warn("the admin socket {} failed and continues", path, failure);
+        } catch (Throwable full) {
+            // Logging needs memory and file descriptors, too.
+        }
+        LockSupport.parkNanos(FAILURE_PAUSE_NANOS);
+    }
+
+    private void admit() throws IOException {
+        SocketChannel client = server.accept();
+        if (client == null) return;
+        boolean done = false;
+        try {
+            client.configureBlocking(false);
+            AdminSession session = new AdminSession(this, client, handler, clientTimeout, System.nanoTime());
+            session.register(selector);
+            sessions.add(session);
+            done = true;
+        } finally {
+            if (!done) client.close();
+        }
+    }
+
+    /** Runs the tasks that are waiting now. If one throws, the others run in the next round; it does not run again. */
+    private void runTasks() {
+        for (int due = waitingTasks(); due > 0; due--) {
+            Runnable task;
+            synchronized (tasks) {
+                task = tasks.remove();
+            }
+            task.run();
+        }
+    }
+
+    private int waitingTasks() {
+        synchronized (tasks) {
+            return tasks.size();
+        }
+    }
+
+    /** Returns the time to the next deadline, or 0 if there is none. */
+    private long millisToNextDeadline() {
+        long now = System.nanoTime();
+        long wait = Long.MAX_VALUE;
+        for (AdminSession session : sessions) wait = Math.min(wait, session.nanosLeft(now));
+        return wait == Long.MAX_VALUE ? 0 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(wait) + 1);
+    }
+
+    private void release() {
+        try {
+            Files.deleteIfExists(path);
+            for (AdminSession session : List.copyOf(sessions)) session.end();
+            server.close();
+            selector.close();
+        } catch (IOException e) {
+            LOG.warn("could not close the admin socket {}", path, e);
+        }
+    }
+}

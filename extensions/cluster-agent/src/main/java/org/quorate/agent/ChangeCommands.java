@@ -1,0 +1,249 @@
+package org.quorate.agent;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.patch.Patch;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.quorate.ChangeException;
+import org.quorate.ChangeOptions;
+import org.quorate.ChangeReport;
+import org.quorate.ClusterAdmin;
+import org.quorate.ClusterException.Problem;
+import org.quorate.ClusterManager;
+import org.quorate.ConfigComparison;
+import org.quorate.CryptoConfig;
+import org.quorate.NodeId;
+import org.quorate.QuorumDeviceConfig;
+import org.quorate.ReloadReport;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.ConfigJson;
+
+/** The commands that change the cluster. A client receives lines of kind {@code progress}, then the report. */
+final class ChangeCommands {
+    private static final int MAX_TIMEOUT_MILLIS = 600_000;
+    private static final int MAX_TOKEN_SECONDS = 7 * 24 * 3600;
+
+    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = all();
+
+    private ChangeCommands() {}
+
+    private static Map<String, BiConsumer<ClusterManager, AdminRequest>> all() {
+        Map<String, BiConsumer<ClusterManager, AdminRequest>> all = new TreeMap<>();
+        changes().forEach((name, change) -> all.put(name, (node, request) -> change(node, request, change)));
+        all.put("config diff", (node, r) -> r.answer(node.admin().compareConfig(), ChangeCommands::json));
+        all.put("join-password", ChangeCommands::setPassword);
+        all.put("join-token", ChangeCommands::createToken);
+        all.put(
+                "updatecerts",
+                (node, r) -> r.answer(node.admin().with(options(r)).updateCertificates(), ConfigJson::certificates));
+        all.put("reload", (node, r) -> r.answer(node.admin().reload(), ChangeCommands::json));
+        return all;
+    }
+
+    private static Map<String, BiFunction<ClusterAdmin, AdminRequest, CompletableFuture<ChangeReport>>> changes() {
+        Map<String, BiFunction<ClusterAdmin, AdminRequest, CompletableFuture<ChangeReport>>> all = new TreeMap<>();
+        all.put("delnode", (admin, r) -> admin.removeNode(r.text("node")));
+        all.put("set votes", (admin, r) -> admin.setNodeVotes(r.text("node"), r.number("votes")));
+        all.put("set token", (admin, r) -> admin.setTokenTimeout(millis(r)));
+        all.put("set coefficient", (admin, r) -> admin.setTokenCoefficient(millis(r)));
+        all.put("set crypto", (admin, r) -> admin.setCrypto(crypto(r)));
+        all.put("set two-node", (admin, r) -> admin.setTwoNode(r.body().isTrue("on")));
+        all.put("qdevice setup", (admin, r) -> admin.setQuorumDevice(device(r)));
+        all.put("qdevice remove", (admin, r) -> admin.removeQuorumDevice());
+        all.put("rotate-key", (admin, r) -> admin.rotateKey());
+        all.put("link add", (admin, r) -> admin.addLink(r.number("link"), addresses(r)));
+        all.put("link change", (admin, r) -> admin.setLinkAddress(r.number("link"), r.text("node"), r.text("address")));
+        all.put("link remove", (admin, r) -> admin.removeLink(r.number("link")));
+        all.put("link priority", (admin, r) -> admin.setLinkPriority(r.number("link"), r.number("priority")));
+        return all;
+    }
+
+    private static void change(
+            ClusterManager node,
+            AdminRequest request,
+            BiFunction<ClusterAdmin, AdminRequest, CompletableFuture<ChangeReport>> change) {
+        CompletionStage<ChangeReport> made = change.apply(node.admin().with(options(request)), request);
+        made.whenComplete((report, failure) -> {
+            if (failure == null) request.succeed(json(report));
+            else if (Failures.cause(failure) instanceof ChangeException refused
+                    && refused.configuration().isPresent())
+                request.fail(
+                        Failures.message(refused) + "\nThe new corosync.conf would be:\n"
+                                + refused.configuration().get(),
+                        Failures.reason(refused));
+            else request.fail(failure);
+        });
+    }
+
+    private static void createToken(ClusterManager node, AdminRequest request) {
+        int seconds = request.number("seconds");
+        if (seconds < 1 || seconds > MAX_TOKEN_SECONDS)
+            throw new AdminException("a token can be valid for 1 second to 7 days, not for " + seconds + " seconds");
+        Duration validity = Duration.ofSeconds(seconds);
+        String replaced = request.body().text("replace").orElse("");
+        request.answer(
+                replaced.isEmpty()
+                        ? node.admin().createJoinToken(validity)
+                        : node.admin().createReplacementToken(replaced, validity),
+                token -> new JsonObject().put("token", token).put("text", token + "\n"));
+    }
+
+    private static void setPassword(ClusterManager node, AdminRequest request) {
+        char[] password = request.body().text("password").orElse("").toCharArray();
+        String done = password.length == 0
+                ? "Removed the join password of this node.\n"
+                : "Set the join password of this node.\n";
+        if (password.length > 0) request.progress("hashing the password"); // may outlast the timeout of a single answer
+        request.answer(node.admin().setJoinPassword(password), set -> new JsonObject().put("text", done));
+        Arrays.fill(password, '\0');
+    }
+
+    /** Returns the report of a change. */
+    static JsonObject json(ChangeReport report) {
+        if (!report.problems().isEmpty() || isDryRun(report)) return dryRun(report);
+        StringBuilder text = new StringBuilder("Done: ").append(report.change());
+        report.configVersion()
+                .ifPresent(version ->
+                        text.append("; the configuration has version ").append(version));
+        text.append(".\n");
+        for (String warning : report.warnings())
+            text.append("Warning: ").append(warning).append(".\n");
+        return new JsonObject()
+                .put("what", report.change())
+                .putNumber("configVersion", report.configVersion())
+                .put("warnings", report.warnings())
+                .put("text", text.toString());
+    }
+
+    private static boolean isDryRun(ChangeReport report) {
+        return report.configVersion().isEmpty() && !report.before().isEmpty();
+    }
+
+    private static JsonObject dryRun(ChangeReport report) {
+        StringBuilder text = new StringBuilder("Nothing was changed. This is ")
+                .append(report.change())
+                .append(":\n");
+        List<String> before = report.before().lines().toList();
+        if (!report.after().isEmpty()) {
+            Patch<String> patch = DiffUtils.diff(before, report.after().lines().toList());
+            UnifiedDiffUtils.generateUnifiedDiff("corosync.conf", "corosync.conf", before, patch, 1)
+                    .forEach(line -> text.append(line).append('\n'));
+        }
+        for (String warning : report.warnings())
+            text.append("Warning: ").append(warning).append(".\n");
+        List<String> problems = report.problems().stream().map(Problem::message).toList();
+        for (String problem : problems) text.append("Problem: ").append(problem).append(".\n");
+        return new JsonObject()
+                .put("what", report.change())
+                .put("before", report.before())
+                .put("after", report.after())
+                .put("warnings", report.warnings())
+                .put("problems", problems)
+                .put("objections", Failures.json(report.problems()))
+                .put("text", text.toString());
+    }
+
+    private static JsonObject json(ReloadReport report) {
+        String text = report.applied().isEmpty()
+                ? "Reloaded; nothing changed on this node.\n"
+                : "Reloaded: " + String.join(", ", report.applied()) + ".\n";
+        if (!report.notApplied().isEmpty())
+            text += "Not applied: " + String.join(", ", report.notApplied())
+                    + ".\nRestart this node to apply these changes. If a reason is given, fix it and reload again.\n";
+        return new JsonObject()
+                .put("applied", report.applied())
+                .put("notApplied", report.notApplied())
+                .put("text", text);
+    }
+
+    private static JsonObject json(ConfigComparison comparison) {
+        StringBuilder text = new StringBuilder("Running: version ")
+                .append(comparison.runningVersion())
+                .append("\nStored:  version ")
+                .append(comparison.storedVersion())
+                .append('\n');
+        if (comparison.isEqual()) text.append("All members have the same configuration.\n");
+        for (String line : comparison.differences()) text.append(line).append('\n');
+        return new JsonObject()
+                .put("equal", comparison.isEqual())
+                .put("running", comparison.runningVersion())
+                .put("stored", comparison.storedVersion())
+                .put("differences", comparison.differences())
+                .put("file", comparison.storedText())
+                .put("text", text.toString());
+    }
+
+    private static QuorumDeviceConfig device(AdminRequest request) {
+        JsonObject body = request.body();
+        QuorumDeviceConfig device = QuorumDeviceConfig.of(request.text("host"));
+        if (body.has("port")) device = device.port(request.number("port"));
+        if (body.has("setupPort")) device = device.setupPort(request.number("setupPort"));
+        if (body.has("millis")) device = device.timeout(millis(request));
+        if (body.has("tieBreaker")) device = device.tieBreaker(NodeId.of(request.number("tieBreaker")));
+        if (body.has("certificates")) device = device.certificates(Path.of(request.text("certificates")));
+        if (body.has("token")) device = device.token(request.text("token"));
+        request.progress("setting up the quorum device " + device.host()); // may outlast the timeout of a single answer
+        return body.isTrue("plaintext") ? device.withoutTls() : device;
+    }
+
+    private static Duration millis(AdminRequest request) {
+        return Duration.ofMillis(request.number("millis"));
+    }
+
+    private static CryptoConfig crypto(AdminRequest request) {
+        return new CryptoConfig(
+                constant(CryptoConfig.Cipher.class, request.text("cipher")),
+                constant(CryptoConfig.Hash.class, request.text("hash")));
+    }
+
+    private static <E extends Enum<E>> E constant(Class<E> type, String text) {
+        for (E each : type.getEnumConstants()) if (each.name().equals(text.toUpperCase(Locale.ROOT))) return each;
+        List<String> names = new ArrayList<>();
+        for (E each : type.getEnumConstants()) names.add(each.name().toLowerCase(Locale.ROOT));
+        throw new AdminException("unknown " + type.getSimpleName().toLowerCase(Locale.ROOT) + " '" + text
+                + "'; use one of " + String.join(", ", names));
+    }
+
+    private static Map<String, String> addresses(AdminRequest request) {
+        Map<String, String> addresses = new TreeMap<>();
+        for (JsonObject each : request.body().objects("addresses"))
+            addresses.put(each.text("node").orElse(""), each.text("address").orElse(""));
+        return addresses;
+    }
+
+    /** Reads {@code force}, {@code dryRun}, {@code ifVersion}, {@code prepared} and {@code timeoutMillis}. */
+    static ChangeOptions options(AdminRequest request) {
+        TreeSet<NodeId> prepared = new TreeSet<>();
+        for (JsonObject each : request.body().objects("prepared")) {
+            long id = each.number("node").orElse(0);
+            if (id != (int) id) throw new AdminException("the node id in 'prepared' is out of range: " + id);
+            prepared.add(NodeId.of((int) id));
+        }
+        ChangeOptions options = ChangeOptions.DEFAULT
+                .prepared(prepared)
+                .timeout(request.timeout(ChangeOptions.DEFAULT.timeout().toMillis(), MAX_TIMEOUT_MILLIS))
+                .onProgress(progress -> request.line(new JsonObject()
+                        .put("kind", "progress")
+                        .put("step", progress.step())
+                        .put("message", progress.message())
+                        .put("sentence", progress.message())
+                        .put("fraction", progress.fraction())));
+        OptionalLong version = request.body().number("ifVersion");
+        if (version.isPresent()) options = options.ifVersion(version.getAsLong());
+        if (request.body().isTrue("dryRun")) options = options.dryRun();
+        return request.body().isTrue("force") ? options.force() : options;
+    }
+}

@@ -1,0 +1,85 @@
+package org.quorate.agent;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.LeaderElection;
+import org.quorate.LockOptions;
+import org.quorate.ServiceAdmin;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.LastKnown;
+import org.quorate.agent.report.LeaseReports;
+
+/** The commands {@code lead}, {@code leases} and {@code services}. */
+final class LeaseCommands {
+    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = Map.of(
+            "lead", LeaseCommands::lead,
+            "leases", (node, r) -> r.answer(locks(node), report -> report),
+            "services list", (node, r) -> r.answer(services(node), report -> report),
+            "services move", change((all, r) -> all.move(r.text("name"), r.text("node"))),
+            "services reset", change((all, r) -> all.reset(r.text("name"))),
+            "services maintenance",
+                    change((all, r) ->
+                            all.setMaintenance(r.text("node"), r.body().isTrue("on"))),
+            "services freeze", change((all, r) -> all.freeze(Duration.ofMillis(r.number("millis")))),
+            "services thaw", change((all, r) -> all.thaw()));
+
+    private LeaseCommands() {}
+
+    private static CompletableFuture<JsonObject> locks(ClusterManager node) {
+        return LastKnown.mark(node, node.locks().status().thenApply(LeaseReports::locks));
+    }
+
+    private static CompletableFuture<JsonObject> services(ClusterManager node) {
+        ServiceAdmin all = node.services();
+        return LastKnown.mark(node, all.status().thenCombine(all.offers(), LeaseReports::services));
+    }
+
+    /** Makes a change, and answers with the services after it. */
+    private static BiConsumer<ClusterManager, AdminRequest> change(
+            BiFunction<ServiceAdmin, AdminRequest, CompletableFuture<Void>> change) {
+        return (node, request) -> {
+            CompletableFuture<Void> changed = change.apply(node.services(), request);
+            request.progress("waiting for the cluster");
+            request.answer(changed.thenCompose(done -> services(node)), report -> report);
+        };
+    }
+
+    static LockOptions options(AdminRequest request) {
+        return LockOptions.DEFAULT
+                .takeover(
+                        request.body().isTrue("atOnce")
+                                ? LockOptions.Takeover.AT_ONCE
+                                : LockOptions.Takeover.AFTER_LEASE)
+                .data(request.body().text("data").orElse(""));
+    }
+
+    /** Campaigns until the client disconnects. */
+    private static void lead(ClusterManager node, AdminRequest request) {
+        request.keepOpen();
+        LeaderElection election = node.election(request.text("name"), options(request));
+        election.onLeaderChange(leader -> request.line(line("leader").putAll(LeaseReports.holder(leader))));
+        election.campaign(lease -> {
+            request.line(line("elected").put("token", lease.fencingToken()));
+            try {
+                lease.whenEnded().get();
+            } finally {
+                request.line(line("deposed").put("token", lease.fencingToken()));
+            }
+        });
+        request.onGone(election::close);
+        election.whenClosed().whenComplete((closed, rejected) -> election.close()); // or it would keep trying
+        request.answer(election.whenClosed(), closed -> {
+            throw new AdminException("the node has stopped", Code.CLOSED.name());
+        });
+    }
+
+    private static JsonObject line(String kind) {
+        return JsonObject.withSchema().put("time", Instant.now()).put("kind", kind);
+    }
+}

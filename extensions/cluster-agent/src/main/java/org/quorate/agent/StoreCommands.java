@@ -1,0 +1,280 @@
+package org.quorate.agent;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.Commit;
+import org.quorate.ImportOptions;
+import org.quorate.ImportReport;
+import org.quorate.Registration;
+import org.quorate.StoreAdmin;
+import org.quorate.StoreChange;
+import org.quorate.StoreEntry;
+import org.quorate.StoreListener;
+import org.quorate.StoreSnapshot;
+import org.quorate.StoreStatus;
+import org.quorate.Transaction;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.LastKnown;
+import org.quorate.agent.report.StoreText;
+
+/** The commands {@code store}. */
+final class StoreCommands {
+    /** Timeout of the store: less than the client timeout of the socket. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    /** How long an export waits for the changes that this node does not have yet. */
+    private static final Duration EXPORT_WAIT = Duration.ofSeconds(5);
+
+    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = all();
+
+    private StoreCommands() {}
+
+    private static Map<String, BiConsumer<ClusterManager, AdminRequest>> all() {
+        Map<String, BiConsumer<ClusterManager, AdminRequest>> all = new TreeMap<>();
+        all.put("store get", StoreCommands::get);
+        all.put("store list", StoreCommands::list);
+        all.put("store commit", (node, r) -> r.answer(store(node).commit(transaction(r)), StoreCommands::json));
+        all.put("store watch", StoreCommands::watch);
+        all.put("store status", (node, r) -> r.answer(node.store().status(), StoreCommands::json));
+        all.put("store create", (node, r) -> change(node, r, StoreAdmin::create));
+        all.put("store continue", (node, r) -> change(node, r, StoreAdmin::continueAlone));
+        all.put("store reset", (node, r) -> change(node, r, StoreAdmin::reset));
+        all.put("store export", StoreCommands::exportTo);
+        all.put("store import", StoreCommands::importFrom);
+        return all;
+    }
+
+    private static ClusterStore store(ClusterManager node) {
+        return node.store().withTimeout(TIMEOUT);
+    }
+
+    private static void change(
+            ClusterManager node, AdminRequest request, Function<StoreAdmin, CompletableFuture<StoreStatus>> change) {
+        request.progress("waiting for the store");
+        request.answer(change.apply(store(node).admin()), StoreCommands::json);
+    }
+
+    private static CompletableFuture<StoreSnapshot> snapshot(ClusterManager node, AdminRequest request) {
+        return request.body().isTrue("latest")
+                ? store(node).latest()
+                : CompletableFuture.completedFuture(node.store().snapshot());
+    }
+
+    private static AdminException notFound(String path) {
+        return new AdminException("there is no entry \"" + path + "\"", Code.NOT_FOUND.name());
+    }
+
+    /** Refuses an invalid path as a change would. */
+    private static String valid(String path) {
+        Transaction unused = Transaction.begin().ifAbsent(path);
+        return path;
+    }
+
+    private static void get(ClusterManager node, AdminRequest request) {
+        String path = valid(request.text("path"));
+        request.answer(
+                read(
+                        node,
+                        request,
+                        snapshot ->
+                                snapshot.get(path).map(StoreCommands::withValue).orElseThrow(() -> notFound(path))),
+                answer -> answer);
+    }
+
+    /** Calls {@code reader} on a thread that may wait. Marks its answer, or its refusal, if the replica may be old. */
+    private static CompletableFuture<JsonObject> read(
+            ClusterManager node, AdminRequest request, Function<StoreSnapshot, JsonObject> reader) {
+        return snapshot(node, request)
+                .thenCompose(snapshot -> node.store().status().thenApplyAsync(status -> {
+                    try {
+                        return reader.apply(snapshot).putAll(LastKnown.fields(status));
+                    } catch (AdminException absent) {
+                        throw LastKnown.warning(status)
+                                .map(warning ->
+                                        new AdminException(absent.getMessage() + ". " + warning, absent.reason()))
+                                .orElse(absent);
+                    }
+                }));
+    }
+
+    /** Sends a line for each entry, on a thread that may wait for the client. */
+    private static void list(ClusterManager node, AdminRequest request) {
+        String path = request.text("path").isEmpty() ? "" : valid(request.text("path"));
+        boolean isRecursive = request.body().isTrue("recursive");
+        request.answer(
+                read(node, request, snapshot -> {
+                    entries(snapshot, path, isRecursive)
+                            .forEach(entry -> request.message(json(entry).put("kind", "entry")));
+                    return new JsonObject().put("version", snapshot.version());
+                }),
+                answer -> answer);
+    }
+
+    private static Stream<StoreEntry> entries(StoreSnapshot snapshot, String path, boolean isRecursive) {
+        Optional<StoreEntry> entry = snapshot.get(path);
+        if (entry.isPresent() && !entry.get().isDirectory()) return entry.stream();
+        if (entry.isEmpty() && !path.isEmpty()) throw notFound(path);
+        return isRecursive ? snapshot.walk(path) : snapshot.list(path).stream();
+    }
+
+    private static Transaction transaction(AdminRequest request) {
+        Transaction transaction = Transaction.begin();
+        for (JsonObject step : request.body().objects("steps")) transaction = with(transaction, step);
+        return transaction;
+    }
+
+    private static Transaction with(Transaction transaction, JsonObject step) {
+        String path = step.text("path").orElse("");
+        String kind = step.text("step").orElse("");
+        return switch (kind) {
+            case "if-version" ->
+                transaction.ifVersion(path, step.number("version").orElse(0));
+            case "if-absent" -> transaction.ifAbsent(path);
+            case "if-held" -> transaction.ifHeld(step.number("token").orElse(0));
+            case "put" -> transaction.put(path, value(step));
+            case "create-directory" -> transaction.createDirectory(path);
+            case "delete" -> transaction.delete(path);
+            case "move" -> transaction.move(path, step.text("to").orElse(""));
+            default -> throw new AdminException("unknown step '" + kind + "'");
+        };
+    }
+
+    private static byte[] value(JsonObject step) {
+        boolean hasText = step.text("text").isPresent();
+        if (hasText == step.text("base64").isPresent())
+            throw new AdminException("give the value in exactly one of the fields 'text' and 'base64'");
+        return step.payload()
+                .orElseThrow(() -> new AdminException(
+                        "the field 'base64' is not valid Base64: it may only have A-Z, a-z, 0-9, + and /, with = at its"
+                                + " end, and no line breaks"));
+    }
+
+    /**
+     * Sends a line for each entry that differs, and then one of kind {@code version}. A line of kind {@code snapshot}
+     * comes first if the entries replace all earlier ones.
+     */
+    private static void watch(ClusterManager node, AdminRequest request) {
+        String path = request.text("path");
+        OptionalLong after = request.body().number("after");
+        StoreListener listener = change -> send(request, change);
+        request.progress("watching the store");
+        Registration watch = after.isPresent()
+                ? node.store().watch(path, after.getAsLong(), listener)
+                : node.store().watch(path, listener);
+        request.onGone(watch::close);
+    }
+
+    private static void send(AdminRequest request, StoreChange change) {
+        if (change.isSnapshot()) request.message(line("snapshot"));
+        for (StoreChange.Difference each : change.differences())
+            request.message(each.after()
+                    .map(entry -> line("put").putAll(withValue(entry)))
+                    .orElseGet(() -> line("delete").put("path", each.path())));
+        request.message(line("version").put("version", change.version()).put("merged", change.isMerged()));
+    }
+
+    private static JsonObject line(String kind) {
+        return JsonObject.withSchema().put("kind", kind);
+    }
+
+    private static void exportTo(ClusterManager node, AdminRequest request) {
+        Path file = Path.of(request.text("file"));
+        request.progress("writing " + file);
+        request.answer(
+                node.store()
+                        .withTimeout(EXPORT_WAIT)
+                        .latest()
+                        .handle((latest, failure) -> failure == null)
+                        .thenCompose(isCurrent -> store(node)
+                                .admin()
+                                .exportTo(file)
+                                .thenApply(snapshot -> exported(request, file, snapshot.version(), isCurrent))),
+                answer -> answer);
+    }
+
+    private static JsonObject exported(AdminRequest request, Path file, long version, boolean isCurrent) {
+        List<String> warnings = isCurrent
+                ? List.of()
+                : List.of("this backup may not be current: the store is read-only on this node, so other nodes may"
+                        + " have a newer version; see 'quorate store status'");
+        warnings.forEach(each -> request.progress("warning: " + each));
+        return new JsonObject()
+                .put("version", version)
+                .put("current", isCurrent)
+                .put("warnings", warnings)
+                .put("text", "Wrote version " + version + " to " + file + ".\n");
+    }
+
+    private static void importFrom(ClusterManager node, AdminRequest request) {
+        Path file = Path.of(request.text("file"));
+        ImportOptions into =
+                ImportOptions.defaults().into(request.body().text("to").orElse(""));
+        ImportOptions options = request.body().isTrue("skipInvalid") ? into.skipInvalid() : into;
+        request.progress("copying " + file);
+        request.answer(store(node).admin().importFrom(file, options), report -> imported(request, report));
+    }
+
+    private static JsonObject imported(AdminRequest request, ImportReport report) {
+        report.warnings().forEach(each -> request.progress("warning: " + each));
+        StringBuilder text =
+                new StringBuilder("Done: version " + report.commit().version() + ".\n");
+        report.skipped().forEach(each -> text.append("Skipped: ").append(each).append('\n'));
+        return json(report.commit())
+                .put("entries", report.entries())
+                .put("skipped", report.skipped())
+                .put("warnings", report.warnings())
+                .put("text", text.toString());
+    }
+
+    private static JsonObject withValue(StoreEntry entry) {
+        return entry.isDirectory() ? json(entry) : json(entry).putPayload(entry.value());
+    }
+
+    private static JsonObject json(StoreEntry entry) {
+        JsonObject json = new JsonObject()
+                .put("path", entry.path())
+                .put("version", entry.version())
+                .put("time", entry.time())
+                .putNumber(
+                        "writer",
+                        entry.writer().map(id -> OptionalLong.of(id.value())).orElseGet(OptionalLong::empty));
+        return entry.isDirectory() ? json.put("directory", true) : json.put("bytes", entry.size());
+    }
+
+    private static JsonObject json(Commit commit) {
+        return new JsonObject()
+                .put("version", commit.version())
+                .put("time", commit.time())
+                .put("text", "Done: version " + commit.version() + ".\n");
+    }
+
+    private static JsonObject json(StoreStatus status) {
+        return new JsonObject()
+                .put("writable", status.isWritable())
+                .put("message", status.message())
+                .putText("id", status.id())
+                .put("version", status.version())
+                .put("entries", status.entries())
+                .put("bytes", status.bytes())
+                .put(
+                        "replicas",
+                        status.replicas().stream()
+                                .map(each -> new JsonObject()
+                                        .put("nodeId", each.node().value())
+                                        .put("voter", each.isVoter())
+                                        .put("state", each.state().name()))
+                                .toList())
+                .put("text", StoreText.status(status));
+    }
+}

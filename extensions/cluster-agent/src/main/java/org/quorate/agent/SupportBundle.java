@@ -1,0 +1,139 @@
+package org.quorate.agent;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.RuntimeMXBean;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.ClusterStatus;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.LinksText;
+import org.quorate.agent.report.NodeReport;
+
+/** Collects text files that help to explain a problem. Never reads a key, certificate, password or token. */
+public final class SupportBundle {
+    private static final Pattern SETTING = Pattern.compile("(\\s*)([^\\s:#]+)(\\s*:\\s*)(.*)");
+    /** Names of settings that are secret, or commands that may contain a password. A token with a number is a timeout. */
+    private static final Pattern SECRET = Pattern.compile("(.*[._-])?key|exec_.*|.*(pass|secret|credential|token).*");
+
+    private final Map<String, String> files = new LinkedHashMap<>();
+
+    /**
+     * Collects what is known without a node. Blocks.
+     *
+     * @param conf the corosync.conf
+     */
+    public SupportBundle(Path dataDir, Path conf) {
+        RuntimeMXBean jvm = ManagementFactory.getRuntimeMXBean();
+        Runtime memory = Runtime.getRuntime();
+        files.put(
+                "system.txt",
+                "Quorate:    " + version() + "\nJava:       " + jvm.getVmVendor() + " " + jvm.getVmName() + " "
+                        + jvm.getVmVersion() + "\nSystem:     " + System.getProperty("os.name") + " "
+                        + System.getProperty("os.version") + " " + System.getProperty("os.arch") + "\nProcessors: "
+                        + memory.availableProcessors() + "\nHeap:       " + (memory.totalMemory() - memory.freeMemory())
+                        + " of " + memory.maxMemory() + " bytes\nRunning:    " + Duration.ofMillis(jvm.getUptime())
+                        + "\n");
+        files.put("directory.txt", directory(dataDir));
+        files.put("corosync.conf", configuration(conf));
+    }
+
+    /** Returns the version of Quorate, as the manifest of its jar states it. */
+    public static String version() {
+        return Objects.requireNonNullElse(
+                SupportBundle.class.getPackage().getImplementationVersion(), "(not packaged)");
+    }
+
+    /** Adds the events and threads of an agent. */
+    SupportBundle agent(List<String> events) {
+        files.put("events.json", events.stream().map(line -> line + "\n").collect(Collectors.joining()));
+        StringBuilder threads = new StringBuilder();
+        Thread.getAllStackTraces().forEach((thread, frames) -> {
+            threads.append(thread.getName() + " (" + thread.getState() + ")\n");
+            for (StackTraceElement frame : frames)
+                threads.append("    at ").append(frame).append('\n');
+        });
+        files.put("threads.txt", threads.toString());
+        return this;
+    }
+
+    /** Adds the status of a node. */
+    SupportBundle node(NodeReport report) {
+        ClusterStatus status = report.cluster();
+        files.put("status.txt", report.text(ZoneOffset.UTC));
+        files.put("status.json", report.json() + "\n");
+        files.put("links.txt", LinksText.of(status));
+        files.put("quorum.txt", status.quorum().explanation().text());
+        return this;
+    }
+
+    /** Adds the reason why there is no status. */
+    SupportBundle noNode(Throwable reason) {
+        files.put("status.txt", Failures.message(reason) + "\n");
+        return this;
+    }
+
+    /** Returns the names and texts of the files. */
+    public List<JsonObject> files() {
+        return files.entrySet().stream()
+                .map(file -> new JsonObject().put("name", file.getKey()).put("text", file.getValue()))
+                .toList();
+    }
+
+    /** Lists the files with their permissions and sizes. */
+    private static String directory(Path dataDir) {
+        Map<String, String> lines = new TreeMap<>();
+        try (Stream<Path> files = Files.list(dataDir)) {
+            for (Path file : (Iterable<Path>) files::iterator) {
+                PosixFileAttributes found =
+                        Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+                lines.put(
+                        file.getFileName().toString(),
+                        String.format(
+                                Locale.ROOT,
+                                "%s %s %8d %s %s%n",
+                                PosixFilePermissions.toString(found.permissions()),
+                                found.owner().getName(),
+                                found.size(),
+                                found.lastModifiedTime(),
+                                file.getFileName()));
+            }
+        } catch (IOException unreadable) {
+            return unreadable + "\n";
+        }
+        return String.join("", lines.values());
+    }
+
+    private static String configuration(Path conf) {
+        try {
+            return Files.readAllLines(conf).stream()
+                    .map(line -> withoutSecret(line) + "\n")
+                    .collect(Collectors.joining());
+        } catch (IOException unreadable) {
+            return unreadable + "\n";
+        }
+    }
+
+    static String withoutSecret(String line) {
+        Matcher setting = SETTING.matcher(line);
+        if (!setting.matches() || setting.group(4).matches("[0-9]*")) return line;
+        boolean secret =
+                SECRET.matcher(setting.group(2).toLowerCase(Locale.ROOT)).matches();
+        return secret ? setting.group(1) + setting.group(2) + setting.group(3) + "(removed)" : line;
+    }
+}

@@ -1,0 +1,87 @@
+package org.quorate.agent.report;
+
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStatus;
+import org.quorate.ServiceStatus;
+import org.quorate.ServiceStatus.Service;
+import org.quorate.StoreStatus;
+import org.quorate.agent.json.JsonObject;
+
+/** The status of a node together with that of its store and of the services, which can fail in spite of quorum. */
+public record NodeReport(ClusterStatus cluster, StoreHealth store, List<Service> services) {
+    private static final int MAX_SERVICE_LINES = 10;
+
+    /** Takes a copy. */
+    public NodeReport {
+        services = List.copyOf(services);
+    }
+
+    /** Asks {@code node} for all parts. */
+    public static CompletableFuture<NodeReport> of(ClusterManager node) {
+        CompletableFuture<ClusterStatus> cluster = node.status();
+        CompletableFuture<StoreStatus> store = node.store().status();
+        CompletableFuture<ServiceStatus> services = node.services().status();
+        return cluster.thenCombine(
+                        store,
+                        (status, replica) -> new StoreHealth(
+                                replica, status, node.readiness().isReady()))
+                .thenCombine(services, (health, all) -> new NodeReport(health.cluster(), health, all.services()));
+    }
+
+    /** Returns the services that do not run, failed ones first. */
+    public List<Service> idleServices() {
+        return services.stream()
+                .filter(each -> each.state() != ServiceStatus.State.RUNNING)
+                .sorted(Comparator.comparing(each -> each.state() != ServiceStatus.State.FAILED))
+                .toList();
+    }
+
+    /** Returns {@link StatusJson#status} with the fields {@code store} and {@code services}. */
+    public JsonObject json() {
+        return StatusJson.status(cluster)
+                .put("store", store.json())
+                .put("services", services.stream().map(LeaseReports::json).toList());
+    }
+
+    /** Returns {@link StatusText#status} with lines about the store and the services in its first section. */
+    public String text(ZoneId zone) {
+        List<Map.Entry<String, String>> lines = new ArrayList<>();
+        String since = store.store()
+                .readOnlySince()
+                .map(time -> " since " + StatusText.time(time, zone))
+                .orElse("");
+        lines.add(Map.entry("Store:", store.summary() + since));
+        store.remedy().ifPresent(remedy -> {
+            lines.add(Map.entry("Reason:", store.reason()));
+            lines.add(Map.entry("Remedy:", remedy));
+        });
+        if (!services.isEmpty())
+            lines.add(Map.entry("Services:", counts() + (store.store().isWritable() ? "" : " (last known state)")));
+        List<Service> idle = idleServices();
+        for (Service each : idle.subList(0, Math.min(idle.size(), MAX_SERVICE_LINES)))
+            lines.add(Map.entry("", each.name() + " (" + word(each) + "): " + each.message()));
+        if (idle.size() > MAX_SERVICE_LINES) lines.add(Map.entry("", "'quorate services ls' lists the others"));
+        return StatusText.status(cluster, zone, lines);
+    }
+
+    private String counts() {
+        Map<String, Long> counts =
+                services.stream().collect(Collectors.groupingBy(NodeReport::word, TreeMap::new, Collectors.counting()));
+        return counts.entrySet().stream()
+                .map(each -> each.getValue() + " " + each.getKey())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String word(Service service) {
+        return service.state().name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,122 @@
+package org.quorate.agent.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.quorate.ClusterStatus;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.StoreReplica;
+import org.quorate.StoreStatus;
+import org.quorate.agent.json.JsonObject;
+
+/**
+ * Whether the store works, and what to do if it does not.
+ *
+ * @param isReady whether the node is ready, which it can also be in a cluster without a store
+ */
+public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isReady) {
+    /** The part of the store's own message that says what to do. */
+    private static final Pattern ADVICE = Pattern.compile("; ((?:start|see|if) [^.]*)");
+
+    /** What users of the store can do. */
+    public enum State {
+        /** Everything. */
+        WRITABLE,
+        /** Read the last known state. */
+        READ_ONLY,
+        /** Nothing: this node has not received the data yet. */
+        NO_DATA,
+        /** Nothing: the cluster has nodes that keep no replica, and nobody has created a store. */
+        ABSENT
+    }
+
+    /** Returns what users of the store can do. */
+    public State state() {
+        if (store.isWritable()) return State.WRITABLE;
+        if (isReady && store.id().isEmpty()) return State.ABSENT;
+        return LastKnown.hasData(store) ? State.READ_ONLY : State.NO_DATA;
+    }
+
+    /** Whether this node has a replica, and the connected ones are no majority even with quorum. */
+    public boolean lacksMajority() {
+        long voters = store.replicas().stream().filter(StoreReplica::isVoter).count();
+        List<NodeId> away = away();
+        return state() == State.READ_ONLY
+                && !away.isEmpty()
+                && !away.contains(cluster.self().id())
+                && 2L * away.size() >= voters;
+    }
+
+    private List<NodeId> away() {
+        return store.replicas().stream()
+                .filter(each -> each.isVoter() && each.state() == StoreReplica.State.AWAY)
+                .map(StoreReplica::node)
+                .toList();
+    }
+
+    /** Returns how the replicas that are away can return, which loses nothing. */
+    public String wayBack() {
+        boolean areMembers =
+                away().stream().allMatch(id -> cluster.view().member(id).isPresent());
+        return (areMembers ? "check the disk and the log of " : "start or reconnect ") + awayNames();
+    }
+
+    private String awayNames() {
+        return away().stream()
+                .map(id ->
+                        cluster.config().node(id).map(NodeConfig::displayName).orElse("node " + id))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Returns what the operator can do; empty if the store is writable. */
+    public Optional<String> remedy() {
+        if (store.isWritable()) return Optional.empty();
+        boolean isQuorate = cluster.quorum().isQuorate();
+        if (lacksMajority())
+            return Optional.of(wayBack() + "; if their data is lost for good, "
+                    + (isQuorate ? "" : "restore quorum and ")
+                    + "run 'quorate store continue' on the remaining node with the highest version");
+        if (state() == State.ABSENT)
+            return Optional.of("to use the store, locks or services, run 'quorate store create'");
+        Matcher advice = ADVICE.matcher(store.message());
+        if (advice.find()) return Optional.of(advice.group(1));
+        if (store.id().isEmpty() && !cluster.quorum().missing().isEmpty())
+            return Optional.of("start the missing nodes; if none of them has a store, run 'quorate store create'");
+        return Optional.of(
+                isQuorate
+                        ? "if this lasts, see 'quorate store status' and the log of this node"
+                        : "restore quorum; see 'quorate quorum explain'");
+    }
+
+    /** Returns the state in a few words. */
+    public String summary() {
+        return switch (state()) {
+            case WRITABLE -> "writable";
+            case READ_ONLY -> "read-only";
+            case NO_DATA -> "no data yet";
+            case ABSENT -> "none";
+        };
+    }
+
+    /** Returns why the store is not writable, as the store itself explains it, without the remedy. */
+    public String reason() {
+        return ADVICE.matcher(store.message())
+                .replaceFirst("")
+                .replaceFirst("^The store is read-only: ", "")
+                .replaceFirst("\\.$", "");
+    }
+
+    JsonObject json() {
+        return new JsonObject()
+                .put("state", state().name())
+                .put("writable", store.isWritable())
+                .put("version", store.version())
+                .putTime("readOnlySince", store.readOnlySince())
+                .put("lacksMajority", lacksMajority())
+                .put("message", store.message())
+                .putText("remedy", remedy());
+    }
+}

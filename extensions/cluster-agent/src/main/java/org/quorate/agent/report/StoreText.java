@@ -1,0 +1,40 @@
+package org.quorate.agent.report;
+
+import java.util.List;
+import java.util.Locale;
+import org.quorate.StoreReplica;
+import org.quorate.StoreStatus;
+import org.quorate.agent.json.JsonObject;
+
+/** Reports about the store as text. */
+public final class StoreText {
+    private StoreText() {}
+
+    /** Returns the state of the store and its replicas. */
+    public static String status(StoreStatus status) {
+        TextTable table = new TextTable("Nodeid", "Replica", "State");
+        for (StoreReplica each : status.replicas())
+            table.row(
+                    each.node().toString(),
+                    each.isVoter() ? "voter" : "learner",
+                    each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        return status.message() + "\n"
+                + "Version " + status.version() + ": " + status.entries() + " entries, " + status.bytes() + " bytes\n"
+                + (status.replicas().isEmpty() ? "" : "\n" + table);
+    }
+
+    /** Returns a table of entries, which are given as JSON. */
+    public static String entries(List<JsonObject> entries) {
+        TextTable table = new TextTable("Version", "Bytes", "Writer", "Time", "Path");
+        for (JsonObject each : entries)
+            table.row(
+                    "" + each.number("version").orElse(0),
+                    each.isTrue("directory") ? "-" : "" + each.number("bytes").orElse(0),
+                    each.number("writer").isPresent()
+                            ? "" + each.number("writer").getAsLong()
+                            : "-",
+                    each.text("time").orElse("").replaceFirst("\\.\\d+", ""),
+                    each.text("path").orElse("") + (each.isTrue("directory") ? "/" : ""));
+        return table.toString();
+    }
+}

@@ -1,0 +1,208 @@
+package org.quorate.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.core.runtime.EmbeddedClusterManager;
+
+/** An agent waits for a cluster, runs the node that is created or joined, and waits again when that has left. */
+@Timeout(180)
+class WaitingAgentTest {
+    @TempDir
+    private Path folder;
+
+    private TestAgent agent = new TestAgent(Path.of("unused"), null, ClusterManager::builder);
+
+    /** Returns an address of the loopback network that no other process uses, because their ids differ. */
+    private static String address(int net) {
+        long pid = ProcessHandle.current().pid();
+        return "127." + (net + pid / 62_500 % 40) + "." + (1 + pid / 250 % 250) + "." + (1 + pid % 250);
+    }
+
+    @BeforeEach
+    void createAgent() {
+        agent = new TestAgent(dataDir(), null, () -> ClusterManager.builder().dataDir(dataDir()));
+    }
+
+    private Path dataDir() {
+        return folder.resolve("data");
+    }
+
+    @AfterEach
+    void stopAgent() {
+        agent.close();
+    }
+
+    private static JsonObject command(String name) {
+        return TestAgent.command(name);
+    }
+
+    private static JsonObject create(String cluster) {
+        return command("create")
+                .put("name", cluster)
+                .put("nodeName", "apple")
+                .put("links", List.of(new JsonObject().put("link", 0).put("address", address(40))));
+    }
+
+    private void assertStandalone() {
+        JsonObject status = agent.ask("status");
+        assertThat(status.text("state")).hasValue("STANDALONE");
+        assertThat(status.text("why").orElseThrow()).contains("quorate create", "quorate add");
+        assertThat(status.isTrue("quorate")).isFalse();
+    }
+
+    @Test
+    void runsTheNodeOfTheClusterThatIsCreated() {
+        agent.start("news");
+        assertStandalone();
+        for (String other : List.of("nodes", "leave", "join-token", "await-quorum", "group listen"))
+            assertThatThrownBy(() -> agent.ask(other))
+                    .as(other)
+                    .isInstanceOfSatisfying(
+                            AdminException.class,
+                            refused -> assertThat(refused.reason()).isEqualTo("NOT_IN_CLUSTER"));
+
+        JsonObject created = agent.ask(create("orchard"));
+        assertThat(created.text("cluster")).hasValue("orchard");
+        assertThat(created.text("text").orElseThrow()).contains("The agent has started the node.");
+        agent.ask("await-quorum");
+        JsonObject status = agent.ask("status");
+        assertThat(status.text("state")).hasValue("MEMBER");
+        assertThat(status.object("cluster").orElseThrow().text("name")).hasValue("orchard");
+        agent.awaitPrinted("\"state\":\"STANDALONE\"", "\"event\":\"cluster\",\"cluster\":\"orchard\"");
+        agent.awaitPrinted("\"node\":1,\"event\":\"group\",\"group\":\"news\"");
+        assertThatThrownBy(() -> agent.ask(create("garden"))).hasMessageContaining("is already in a cluster");
+    }
+
+    @Test
+    void keepsItsNodeAfterADryRunOfLeaving() {
+        agent.start().ask(create("orchard"));
+        agent.ask(command("leave").put("dryRun", true));
+        assertThat(agent.ask("status").text("state")).hasValue("MEMBER");
+    }
+
+    @Test
+    void waitsOnAfterARefusal() {
+        agent.start();
+        assertThatThrownBy(() -> agent.ask(create("a_b"))).hasMessageContaining("letters, digits and hyphens");
+        assertThatThrownBy(() -> agent.ask("create")).hasMessageContaining("'name'");
+        assertThatThrownBy(() -> agent.ask("join")).hasMessageContaining("of the cluster to join");
+        assertThatThrownBy(() ->
+                        agent.ask(command("join").put("address", "127.0.0.1").put("token", "nonsense")))
+                .hasMessageContaining("the join token is invalid");
+        assertStandalone();
+        agent.ask(create("orchard"));
+        assertThat(agent.ask("status").text("state")).hasValue("MEMBER");
+    }
+
+    @Test
+    void waitsAgainAfterTheNodeHasLeftOrWasRemoved() {
+        agent.start("news");
+        agent.ask(create("orchard"));
+        try (AdminClient listener = AdminClient.connect(dataDir())) {
+            listener.send(command("group listen").put("group", "news"), TestAgent.TIMEOUT);
+            assertThat(listener.next(TestAgent.TIMEOUT).orElseThrow().text("kind"))
+                    .hasValue("listening");
+            agent.ask("leave");
+            assertThatThrownBy(() -> {
+                        while (true)
+                            assertThat(listener.next(TestAgent.TIMEOUT)).isPresent();
+                    })
+                    .isInstanceOfSatisfying(
+                            AdminException.class,
+                            over -> assertThat(over.reason()).isEqualTo("NOT_IN_CLUSTER"));
+        }
+        assertStandalone();
+        assertThat(dataDir().resolve("corosync.conf")).doesNotExist();
+        assertThat(dataDir().resolve("backup")).isDirectory();
+
+        agent.ask(create("garden"));
+        agent.awaitPrinted("\"cluster\":\"garden\"", "\"event\":\"group\",\"group\":\"news\"");
+        EmbeddedClusterManager node =
+                (EmbeddedClusterManager) agent.agent().node().join();
+        node.stop(new ClusterException(Code.REMOVED, "this node was removed"));
+        agent.awaitPrinted("\"cluster\":\"garden\"", "\"state\":\"STANDALONE\",\"why\":\"this node was removed\"");
+        assertThat(agent.ask("status").text("why")).hasValue("this node was removed");
+    }
+
+    @Test
+    void joinsWhenTheFingerprintIsConfirmed() throws IOException {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(address(80)))) {
+            port = free.getLocalPort();
+        }
+        try (ClusterManager pear = ClusterManager.builder()
+                .nodeName("pear")
+                .dataDir(folder.resolve("pear"))
+                .link(0, address(80))
+                .joinAddress(address(80), port)
+                .createIfAbsent("orchard")
+                .start()) {
+            agent.start();
+            JsonObject join = command("join")
+                    .put("address", address(80))
+                    .put("port", port)
+                    .put(
+                            "token",
+                            pear.admin().createJoinToken(Duration.ofMinutes(5)).join())
+                    .put("nodeName", "apple")
+                    .put("links", List.of(new JsonObject().put("link", 0).put("address", address(40))));
+            String shown = "";
+            try (AdminClient client = AdminClient.connect(dataDir())) {
+                client.send(join, TestAgent.TIMEOUT);
+                while (shown.isEmpty())
+                    shown = client.next(TestAgent.TIMEOUT)
+                            .orElseThrow()
+                            .text("fingerprint")
+                            .orElse("");
+                assertThatThrownBy(() -> client.next(TestAgent.TIMEOUT))
+                        .isInstanceOfSatisfying(
+                                AdminException.class,
+                                refused -> assertThat(refused.reason()).isEqualTo("FINGERPRINT_WRONG"));
+            }
+            assertThat(shown).isEqualTo(pear.admin().joinInfo().join().fingerprint());
+            assertStandalone();
+
+            assertThat(agent.ask(join.put("fingerprint", shown)).number("nodeId"))
+                    .hasValue(2);
+            agent.ask("await-quorum");
+            assertThat(agent.ask("status").number("nodes")).hasValue(2);
+            agent.awaitPrinted("\"node\":2,\"event\":\"view\"");
+        }
+    }
+
+    @Test
+    void stopsInTimeDuringAJoin() throws IOException {
+        agent.start();
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName(address(80)));
+                AdminClient client = AdminClient.connect(dataDir())) {
+            client.send(
+                    command("join")
+                            .put("address", address(80))
+                            .put("port", silent.getLocalPort())
+                            .put("fingerprint", "AA")
+                            .put("password", "plums are blue"),
+                    TestAgent.TIMEOUT);
+            assertThat(client.next(TestAgent.TIMEOUT).orElseThrow().text("kind"))
+                    .hasValue("progress");
+            assertThatThrownBy(() -> agent.ask(create("orchard")))
+                    .hasMessageContaining("is creating or joining a cluster");
+            agent.close();
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package org.quorate.agent.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import org.junit.jupiter.api.Test;
+
+/** The reports have, byte for byte, the form that operators and their scripts know. */
+class StatusTextTest {
+    private static final ZoneId UTC = ZoneOffset.UTC;
+
+    @Test
+    void statusOfAQuorateCluster() {
+        assertThat(StatusText.status(Samples.quorate(), UTC)).isEqualTo(GoldenFile.text("quorate-status.txt"));
+    }
+
+    @Test
+    void statusOfANodeWithoutQuorumSaysThatActivityIsBlocked() {
+        assertThat(StatusText.status(Samples.inquorate(), UTC)).isEqualTo(GoldenFile.text("inquorate-status.txt"));
+    }
+
+    @Test
+    void nodesHaveDecimalIdsAndNamesOrElseAddresses() {
+        assertThat(StatusText.nodes(Samples.quorate()) + StatusText.nodes(Samples.inquorate()))
+                .isEqualTo(GoldenFile.text("nodes.txt"));
+    }
+
+    @Test
+    void membersShowsWhoIsMissingSinceWhen() {
+        assertThat(StatusText.members(Samples.inquorate(), UTC)).isEqualTo(GoldenFile.text("inquorate-members.txt"));
+    }
+
+    @Test
+    void attributesHaveOneLineEach() {
+        assertThat(StatusText.attributes(Samples.quorate())).isEqualTo("""
+                Nodeid  Name   Attribute  Value
+                1       apple  http       8080
+                1       apple  role       db
+                """);
+    }
+}

@@ -1,0 +1,139 @@
+package org.quorate.cli;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterManager;
+import org.quorate.agent.Agent;
+import org.quorate.agent.EventLog;
+import org.quorate.agent.SupportBundle;
+import org.quorate.agent.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate agent}. */
+@Command(
+        name = "agent",
+        description = {
+            "Runs a node until it receives SIGTERM.",
+            "Prints each event as one line of JSON. If the data directory contains no cluster, waits for"
+                    + " 'quorate create' or 'quorate add'."
+        })
+final class AgentCommand extends QuorateCommand implements Callable<Integer> {
+    /** Stopping takes at most ten seconds if the node is still starting. */
+    private static final long STOP_SECONDS = 12;
+
+    @Option(
+            names = "--conf",
+            paramLabel = "FILE",
+            description = "run a node of this corosync.conf, which other nodes must have, too")
+    private @Nullable Path conf;
+
+    @Option(
+            names = "--node-id",
+            paramLabel = "N",
+            description = "with --conf: id of the node (default: the node with an address of this host)")
+    private @Nullable Integer nodeId;
+
+    @Option(
+            names = "--attribute",
+            paramLabel = "NAME=VALUE",
+            description = "publish this to the other members; repeatable")
+    private Map<String, String> attributes = new LinkedHashMap<>();
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            converter = SharedGroup.Name.class,
+            description = "join this group and print its messages; repeatable; write a NUL at the end as \\0")
+    private List<String> groups = new ArrayList<>();
+
+    @Option(
+            names = "--lease-time",
+            paramLabel = "TIME",
+            converter = TimeArgument.class,
+            description =
+                    "how long this node's locks last without renewal, such as 60s (default: 3.5 token timeouts + 1s)")
+    private @Nullable Duration leaseTime;
+
+    @Mixin
+    private ConsoleSwitch console = new ConsoleSwitch();
+
+    @Override
+    public Integer call() {
+        Path dataDir = optionalDataDir()
+                .or(() -> Optional.ofNullable(conf).flatMap(ClusterConfig::readStateDir))
+                .orElseGet(this::dataDir);
+        if (nodeId != null && conf == null) {
+            conf = dataDir.resolve("corosync.conf");
+            if (!Files.exists(conf)) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
+        }
+        if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
+            throw wrongUsage("--lease-time must be more than 0 and at most 24h");
+        CompletableFuture<Agent.Outcome> ended = new CompletableFuture<>();
+        Agent.Outcome outcome = new Agent.Outcome(1, "the agent failed");
+        try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
+            Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
+            for (String group : groups) SharedGroup.harm(group).ifPresent(this::progress);
+            groups.forEach(agent::printGroup);
+            console.attach(agent, dataDir);
+            Thread onSignal = new Thread(() -> stopAndHalt(agent, ended), "agent-stop");
+            Runtime.getRuntime().addShutdownHook(onSignal);
+            outcome = agent.run(new JsonObject()
+                    .put("version", SupportBundle.version())
+                    .put("pid", ProcessHandle.current().pid())
+                    .put("dataDir", dataDir.toString()));
+            remove(onSignal);
+        } finally {
+            ended.complete(outcome);
+            console.turnOff();
+        }
+        if (outcome.exitCode() != 0) progress(outcome.why());
+        return outcome.exitCode();
+    }
+
+    private static void remove(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException ignored) {
+            // the JVM is already stopping, and the hook ends it
+        }
+    }
+
+    private ClusterManager.Builder builder(Path dataDir) {
+        ClusterManager.Builder builder = ClusterManager.builder().dataDir(dataDir);
+        if (conf != null) builder.config(conf);
+        if (nodeId != null) builder.nodeId(nodeId);
+        if (leaseTime != null) builder.leaseTime(leaseTime);
+        attributes.forEach(builder::attribute);
+        return builder;
+    }
+
+    /** Ends the JVM with the agent's exit code; after a signal it would be 128 plus the signal's number. */
+    private static void stopAndHalt(Agent agent, CompletableFuture<Agent.Outcome> ended) {
+        agent.stop("the process received a signal to stop");
+        int exitCode = 1;
+        try {
+            exitCode = ended.get(STOP_SECONDS, TimeUnit.SECONDS).exitCode();
+        } catch (ExecutionException | TimeoutException e) {
+            System.err.println("quorate: the node did not stop within " + STOP_SECONDS + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        Runtime.getRuntime().halt(exitCode);
+    }
+}

@@ -1,0 +1,61 @@
+package org.quorate.cli;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.agent.Failures;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.Printable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate --data-dir D config diff} and {@code quorate config check FILE}. */
+@Command(name = "config", description = "Checks a corosync.conf, or compares those of all members.")
+final class ConfigCommand extends CommandGroup {
+    @Command(
+            name = "diff",
+            description =
+                    "Shows differences between the running configuration, the stored one and those of other members.")
+    int diff(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(new JsonObject().put("command", "config diff"), TIMEOUT, json);
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Checks a corosync.conf and prints all errors and warnings. Exit code 1 if there are errors.",
+                "Also checks the key file, but does not resolve host names. Needs no agent."
+            })
+    int check(
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "0..1",
+                            defaultValue = "/etc/corosync/corosync.conf",
+                            description = "the file (default: ${DEFAULT-VALUE})")
+                    Path file,
+            @Option(names = "--json", description = JSON) boolean json) {
+        List<String> errors = List.of();
+        List<String> warnings = List.of();
+        try {
+            warnings = ClusterConfig.check(file);
+        } catch (ClusterException refused) {
+            errors = Failures.message(refused).lines().toList();
+        }
+        PrintWriter out = out();
+        if (json) {
+            out.println(new JsonObject()
+                    .put("valid", errors.isEmpty())
+                    .put("errors", errors)
+                    .put("warnings", warnings));
+        } else {
+            errors.forEach(error -> out.println(Printable.line(error)));
+            warnings.forEach(warning -> out.println(Printable.line(warning.replaceFirst(": ", ": warning: "))));
+        }
+        out.flush();
+        return errors.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+}

@@ -1,0 +1,33 @@
+package org.quorate.cli;
+
+import org.jspecify.annotations.Nullable;
+import org.quorate.agent.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate --data-dir D console}. */
+@Command(
+        name = "console",
+        description = {
+            "Switches the web console on and prints a login link.",
+            "The link works once, within five minutes."
+        })
+final class ConsoleCommand extends AgentQuery {
+    @Option(names = "--read-only", description = "the link allows no changes")
+    private boolean isReadOnly;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "TCP port on loopback (default: 5480, or any free one if that is in use)")
+    private @Nullable Integer port;
+
+    @Option(names = "--off", description = "switch the console off, which ends all sessions")
+    private boolean isOff;
+
+    @Override
+    void describe(JsonObject request) {
+        request.put("readOnly", isReadOnly).put("off", isOff);
+        if (port != null) request.put("port", port);
+    }
+}

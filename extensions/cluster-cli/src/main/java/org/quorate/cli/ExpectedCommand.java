@@ -1,0 +1,23 @@
+package org.quorate.cli;
+
+import org.quorate.agent.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate --data-dir D expected VOTES}. */
+@Command(
+        name = "expected",
+        description = {
+            "Sets the expected votes until the nodes restart.",
+            "Dangerous: if both halves of a split cluster do this, both become quorate. Make sure that the"
+                    + " missing nodes are switched off."
+        })
+final class ExpectedCommand extends AgentQuery {
+    @Parameters(paramLabel = "VOTES", description = "at least the votes of the nodes that are present")
+    private int votes;
+
+    @Override
+    void describe(JsonObject request) {
+        request.put("votes", votes);
+    }
+}

@@ -1,0 +1,32 @@
+package org.quorate.cli;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** Options of all commands, and {@code --version}. */
+class GlobalOptions {
+    @Option(
+            names = "--data-dir",
+            paramLabel = "D",
+            scope = ScopeType.INHERIT,
+            description = "data directory of the node")
+    protected @Nullable Path dataDir;
+
+    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "print a stack trace after a failure")
+    protected boolean verbose;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "print this help")
+    protected boolean help;
+
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "print the version")
+    protected boolean version;
+}

@@ -1,0 +1,33 @@
+package org.quorate.cli;
+
+import org.quorate.agent.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate --data-dir D join-token}. */
+@Command(
+        name = "join-token",
+        description = {
+            "Creates a token with which one machine can join, once.",
+            "Keep it secret. The node stores only its hash."
+        })
+final class JoinTokenCommand extends AgentQuery {
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            defaultValue = "15",
+            description = "how long the token is valid (default: ${DEFAULT-VALUE})")
+    private int minutes;
+
+    @Option(
+            names = "--replace",
+            paramLabel = "NODE",
+            description = "create a token for a machine that replaces this node, for example after a reinstallation;"
+                    + " it receives the name, id and votes of the node, and the old machine is removed")
+    private String replaced = "";
+
+    @Override
+    void describe(JsonObject request) {
+        request.put("seconds", minutes * 60L).put("replace", replaced);
+    }
+}

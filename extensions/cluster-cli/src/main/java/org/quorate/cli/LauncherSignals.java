@@ -1,0 +1,39 @@
+package org.quorate.cli;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Reads the signals that the launcher of {@code quorate lock} gets. Standard input has the name of each on a line,
+ * after a line {@code group NAME} if the whole process group got it. It ends when the launcher dies.
+ */
+final class LauncherSignals {
+    private static final String GROUP = "group ";
+
+    private LauncherSignals() {}
+
+    /** Starts a thread that passes them to {@code supervisor}. */
+    static void passTo(JobSupervisor supervisor, boolean forwardsHangUp) {
+        Thread thread = new Thread(() -> read(supervisor, forwardsHangUp), "lock-signals");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void read(JobSupervisor supervisor, boolean forwardsHangUp) {
+        Set<String> ofGroup = new HashSet<>();
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith(GROUP)) ofGroup.add(line.substring(GROUP.length()));
+                else if (line.equals("TERM") || (line.equals("HUP") && !forwardsHangUp)) supervisor.cancel();
+                else supervisor.forward(line, ofGroup.remove(line));
+            }
+        } catch (IOException failure) {
+            // The launcher is as good as dead.
+        }
+        supervisor.abandon();
+    }
+}

@@ -1,0 +1,13 @@
+package org.quorate.cli;
+
+import picocli.CommandLine.Command;
+
+/** {@code quorate --data-dir D leave}. */
+@Command(
+        name = "leave",
+        description = {
+            "Removes this node from its cluster.",
+            "Moves its files to a backup. With --force it leaves even if the other nodes do not answer; remove"
+                    + " it there with 'quorate delnode'."
+        })
+final class LeaveCommand extends AgentChange {}

@@ -1,0 +1,227 @@
+package org.quorate.cli;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.agent.AdminException;
+import org.quorate.agent.Failures;
+import org.quorate.agent.json.Printable;
+import org.quorate.cli.bench.BenchFailure;
+import org.quorate.cli.quickstart.QuickstartFailure;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The command {@code quorate}: selects the subcommand and reports failures. */
+@Command(
+        name = "quorate",
+        description = "Runs and manages the nodes of a Quorate cluster.",
+        versionProvider = Version.class,
+        footer = {
+            "",
+            "Exit codes: 0 success, 1 failure, 2 wrong usage, 3 the node is in no cluster, 4 messages were lost,"
+                    + " a value does not exist, a condition is not met, or a lock was not acquired."
+        })
+public final class Main extends GlobalOptions implements Runnable {
+    /** All commands, in the order of the help text. */
+    private static final List<Class<?>> COMMANDS = List.of(
+            QuickstartCommand.class,
+            CreateCommand.class,
+            AddCommand.class,
+            AgentCommand.class,
+            ConsoleCommand.class,
+            StatusCommand.class,
+            MembersCommand.class,
+            NodesCommand.class,
+            LinksCommand.class,
+            AttributesCommand.class,
+            QuorumCommand.class,
+            ExpectedCommand.class,
+            AwaitQuorumCommand.class,
+            ReadyCommand.class,
+            JoinInfoCommand.class,
+            JoinTokenCommand.class,
+            JoinPasswordCommand.class,
+            LinkCommand.class,
+            SetCommand.class,
+            QdeviceCommand.class,
+            QnetdCommand.class,
+            RotateKeyCommand.class,
+            DelnodeCommand.class,
+            LeaveCommand.class,
+            ConfigCommand.class,
+            ReloadCommand.class,
+            UpdatecertsCommand.class,
+            KeygenCommand.class,
+            GroupCommand.class,
+            StoreCommand.class,
+            LockCommand.class,
+            LeadCommand.class,
+            LeasesCommand.class,
+            ServicesCommand.class,
+            SupportBundleCommand.class,
+            VqsimCommand.class,
+            SimCommand.class,
+            BenchCommand.class,
+            ApiverCommand.class,
+            RehearseCommand.class);
+
+    /** Exit code for these reasons of the agent. */
+    private static final int SPECIAL = 4;
+
+    private static final Set<String> SPECIAL_REASONS =
+            Set.of(AdminException.MESSAGES_LOST, Code.NOT_FOUND.name(), Code.CONFLICT.name(), Code.LEASE_LOST.name());
+
+    private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    /** Runs one command and ends the JVM with its exit code. */
+    public static void main(String[] args) {
+        // Set before the first class with a logger is loaded.
+        if (System.getProperty(LOG_LEVEL) == null) System.setProperty(LOG_LEVEL, logLevel(Arrays.asList(args)));
+        System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
+        System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd HH:mm:ss.SSS");
+        StandardOutput output = new StandardOutput();
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        System.setErr(new LogStream(new FileOutputStream(FileDescriptor.err)));
+        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+        PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+        int exitCode = commandLine(args, out, err).execute(args);
+        out.flush();
+        output.failure().ifPresent(failure -> err.println("quorate: cannot write the output: " + failure.getMessage()));
+        System.exit(output.failure().isPresent() ? CommandLine.ExitCode.SOFTWARE : exitCode);
+    }
+
+    /** Some commands print the warnings themselves, and the quickstart causes failures on purpose. */
+    private static String logLevel(List<String> args) {
+        if (args.contains("agent") || args.contains("qnetd")) return "info";
+        boolean hidden = Stream.of("create", "add", "quickstart").anyMatch(args::contains);
+        return hidden && !args.contains("--verbose") ? "error" : "warn";
+    }
+
+    /**
+     * Returns a command line that writes to {@code out} and {@code err}. It contains only the commands that {@code
+     * args} name, or all if there are none: each command takes about 50 ms of reflection at the start.
+     */
+    static CommandLine commandLine(String[] args, PrintWriter out, PrintWriter err) {
+        Main main = new Main();
+        CommandLine line = new CommandLine(main);
+        List<String> words = Arrays.asList(args);
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(command -> words.contains(nameOf(command)))
+                .toList();
+        (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
+        shortenHelp(line);
+        line.getSubcommands().values().forEach(Main::acceptVersion);
+        return line.setUsageHelpAutoWidth(true)
+                .setExpandAtFiles(false) // an argument such as @data belongs to the command of 'lock'
+                .registerConverter(Path.class, Arguments::path)
+                .setExecutionStrategy(parsed -> {
+                    Arguments.checkDecoding(parsed);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
+                .setOut(out)
+                .setErr(err)
+                .setParameterExceptionHandler(Main::wrongUsage)
+                .setExecutionExceptionHandler((failure, command, parsed) -> main.failed(failure, command));
+    }
+
+    private static void shortenHelp(CommandLine command) {
+        command.getCommandSpec().usageMessage().abbreviateSynopsis(true).sortOptions(false);
+        command.getSubcommands().values().forEach(Main::shortenHelp);
+    }
+
+    /** Every command accepts {@code --version}, but only the help of {@code quorate} lists it. */
+    private static void acceptVersion(CommandLine command) {
+        command.getCommandSpec()
+                .versionProvider(new Version())
+                .addOption(OptionSpec.builder("-V", "--version")
+                        .versionHelp(true)
+                        .hidden(true)
+                        .build());
+        command.getSubcommands().values().forEach(Main::acceptVersion);
+    }
+
+    private static String nameOf(Class<?> command) {
+        return command.getAnnotation(Command.class).name();
+    }
+
+    /** Called if no command is given. */
+    @Override
+    public void run() {
+        if (spec != null) throw new ParameterException(spec.commandLine(), "Missing command");
+    }
+
+    private static int wrongUsage(ParameterException failure, String[] args) {
+        CommandLine command = failure.getCommandLine();
+        PrintWriter err = command.getErr();
+        err.println("quorate: "
+                + Printable.line(
+                        failure instanceof UnmatchedArgumentException unmatched
+                                ? unknown(unmatched)
+                                : String.valueOf(failure.getMessage())));
+        err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
+        err.flush();
+        return CommandLine.ExitCode.USAGE;
+    }
+
+    private static String unknown(UnmatchedArgumentException failure) {
+        String kind = failure.isUnknownOption()
+                ? "option"
+                : failure.getCommandLine().getSubcommands().isEmpty() ? "argument" : "command";
+        return "Unknown " + kind + " '" + failure.getUnmatched().get(0) + "'"
+                + failure.getSuggestions().stream()
+                        .findFirst()
+                        .map(similar -> "; did you mean '" + similar + "'?")
+                        .orElse("");
+    }
+
+    private int failed(Exception thrown, CommandLine command) {
+        Throwable failure = Failures.cause(thrown);
+        Optional<String> explanation = explain(failure);
+        command.getErr()
+                .println("quorate: "
+                        + explanation.map(Printable::lines).orElse("internal error; report it with this stack trace:"));
+        if (verbose || explanation.isEmpty()) failure.printStackTrace(command.getErr());
+        command.getErr().flush();
+        if (failure instanceof AdminException refused && SPECIAL_REASONS.contains(refused.reason())) return SPECIAL;
+        return isWithoutCluster(failure) ? QuorateCommand.NO_CLUSTER : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** Returns the message for the user; empty if the failure is a defect. */
+    private static Optional<String> explain(Throwable failure) {
+        if (failure instanceof CliFailure || failure instanceof QuickstartFailure || failure instanceof BenchFailure)
+            return Optional.ofNullable(failure.getMessage());
+        boolean isExpected = failure instanceof ClusterException
+                || failure instanceof AdminException
+                || failure instanceof IOException
+                || failure instanceof UncheckedIOException
+                || failure instanceof InvalidPathException;
+        return isExpected ? Optional.of(Failures.message(failure)) : Optional.empty();
+    }
+
+    private static boolean isWithoutCluster(Throwable failure) {
+        if (failure instanceof AdminException refused) return refused.reason().equals(Code.NOT_IN_CLUSTER.name());
+        return failure instanceof ClusterException refused && refused.code() == Code.NOT_IN_CLUSTER;
+    }
+}

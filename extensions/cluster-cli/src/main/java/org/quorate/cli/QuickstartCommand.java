@@ -1,0 +1,21 @@
+package org.quorate.cli;
+
+import java.util.concurrent.Callable;
+import org.quorate.cli.quickstart.ArbiterQuickstart;
+import org.quorate.cli.quickstart.Quickstart;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate quickstart}. */
+@Command(name = "quickstart", description = "Demonstrates a cluster of three nodes in this process.")
+final class QuickstartCommand extends QuorateCommand implements Callable<Integer> {
+    @Option(names = "--arbiter", description = "demonstrate two nodes and an arbiter instead")
+    private boolean arbiter;
+
+    @Override
+    public Integer call() {
+        if (arbiter) ArbiterQuickstart.run(out());
+        else Quickstart.run(out());
+        return 0;
+    }
+}

@@ -1,0 +1,108 @@
+package org.quorate.cli;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.agent.AdminClient;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.Printable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A command below {@code quorate}, with access to its output, its data directory and the agent of that directory. */
+abstract class QuorateCommand {
+    static final String JSON = "print a JSON object instead of text";
+    /** How long to wait for the agent's next line, unless a command takes longer. */
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
+    /** Exit code if the node is in no cluster. */
+    static final int NO_CLUSTER = 3;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    final CommandSpec spec() {
+        return Objects.requireNonNull(spec);
+    }
+
+    final PrintWriter out() {
+        return spec().commandLine().getOut();
+    }
+
+    final PrintWriter err() {
+        return spec().commandLine().getErr();
+    }
+
+    final ParameterException wrongUsage(String message) {
+        return new ParameterException(spec().commandLine(), message);
+    }
+
+    final Optional<Path> optionalDataDir() {
+        return Optional.ofNullable(((GlobalOptions) spec().root().userObject()).dataDir);
+    }
+
+    final Path dataDir() {
+        return optionalDataDir()
+                .orElseThrow(() -> wrongUsage("Missing option --data-dir D: the data directory of the node"));
+    }
+
+    /** Prints a message about the progress of the command to standard error. */
+    final void progress(String message) {
+        err().println("quorate: " + Printable.lines(message));
+        err().flush();
+    }
+
+    /** Prints a report: the field {@code text}, or all others as JSON. */
+    final void print(JsonObject report, boolean json) {
+        if (json) out().println(report.without("text"));
+        else out().print(Printable.lines(report.text("text").orElse("")));
+        out().flush();
+    }
+
+    /**
+     * Sends a request to the agent and passes the lines of its answer to {@code listener}, up to the first for which it
+     * returns true or after which the output has failed. Returns this one, or the answer at the end.
+     */
+    final JsonObject stream(JsonObject request, Predicate<JsonObject> listener) {
+        try (AdminClient client = AdminClient.connect(dataDir())) {
+            client.send(request, TIMEOUT);
+            JsonObject line = client.next(TIMEOUT).orElseThrow(client::hungUp);
+            while (!line.has("ok") && !listener.test(line) && !out().checkError())
+                line = client.next(Duration.ZERO).orElseThrow(client::hungUp);
+            return line;
+        }
+    }
+
+    /** Sends a request to the agent; prints its progress to standard error and its answer to standard output. */
+    final int ask(JsonObject request, Duration timeout, boolean json) {
+        return ask(request, timeout, json, line -> {});
+    }
+
+    /**
+     * Same, and passes each line before the answer to {@code listener}.
+     *
+     * @param timeout longest time between two lines from the agent
+     * @return the exit code
+     */
+    final int ask(JsonObject request, Duration timeout, boolean json, Consumer<JsonObject> listener) {
+        try (AdminClient client = AdminClient.connect(dataDir())) {
+            client.send(request.put("format", json ? "json" : "text"), timeout);
+            while (true) {
+                JsonObject line = client.next(timeout)
+                        .orElseThrow(() -> new CliFailure(client.hungUp().getMessage()
+                                + "; if this was a change, check with 'quorate status' whether it was made"));
+                if (line.has("ok")) {
+                    print(line.without("ok"), json);
+                    return line.text("state").filter("STANDALONE"::equals).isPresent() ? NO_CLUSTER : 0;
+                }
+                listener.accept(line);
+                line.text("message").ifPresent(this::progress);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package org.quorate.cli;
+
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterKey;
+import org.quorate.ClusterManager;
+import org.quorate.Group;
+import org.quorate.Link;
+import org.quorate.LinkConfig;
+import org.quorate.NodeConfig;
+import org.quorate.agent.Agent;
+import org.quorate.agent.EventLog;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.cli.scratch.TemporaryDirectory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/**
+ * {@code quorate rehearse}: does on the loopback interface what an agent does in its first seconds. After a build, the
+ * launcher records the classes that this loads, and from Java 25 on what their methods do. Later starts are faster.
+ */
+@Command(name = "rehearse", hidden = true, description = "Starts nodes on the loopback interface and stops them again.")
+final class RehearseCommand implements Callable<Integer> {
+    private static final int MESSAGES = 2000;
+    private static final long TIMEOUT_SECONDS = 30;
+
+    @Override
+    public Integer call() throws Exception {
+        new CommandLine(new AgentCommand()).parseArgs("--conf", "corosync.conf");
+        int port;
+        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        try (TemporaryDirectory directory = TemporaryDirectory.create("quorate-rehearsal");
+                EventLog events = new EventLog(new PrintWriter(Writer.nullWriter()), Clock.systemUTC())) {
+            int exitCode = runAgent(directory.path().resolve("agent"), port, events);
+            runPair(directory.path(), port);
+            return exitCode;
+        }
+    }
+
+    private static int runAgent(Path dataDir, int port, EventLog events) {
+        Supplier<ClusterManager.Builder> alone = () -> ClusterManager.builder()
+                .dataDir(dataDir)
+                .nodeName("alone")
+                .link(Link.udp(0, "127.0.0.1", port))
+                .joinAddress("127.0.0.1", 0)
+                .createIfAbsent("rehearsal");
+        Agent agent = new Agent(dataDir, null, alone, events);
+        agent.onStart(node -> node.status().whenComplete((status, failure) -> agent.stop("this was a rehearsal")));
+        return agent.run(new JsonObject()).exitCode();
+    }
+
+    private static void runPair(Path directory, int port) throws Exception {
+        ClusterConfig config = ClusterConfig.builder("rehearsal")
+                .link(LinkConfig.of(0).withPort(port))
+                .node(NodeConfig.of(1, "one", "127.0.0.1"))
+                .node(NodeConfig.of(2, "two", "127.0.0.2"))
+                .build();
+        ClusterKey key = ClusterKey.generate();
+        IntFunction<ClusterManager> node = id -> ClusterManager.builder()
+                .config(config, key)
+                .nodeId(id)
+                .dataDir(directory.resolve("node" + id))
+                .start();
+        try (ClusterManager one = node.apply(1);
+                ClusterManager two = node.apply(2)) {
+            await(one.store().put("rehearsal", new byte[1]));
+            await(await(two.locks().acquire("rehearsal")).release());
+            two.joinGroup("rehearsal", message -> {});
+            Group group = one.joinGroup("rehearsal", message -> {});
+            for (int size = 1; size <= MESSAGES; size++) await(group.send(new byte[size]));
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> step) throws Exception {
+        return step.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+}

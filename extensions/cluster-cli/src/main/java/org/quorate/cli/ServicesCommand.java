@@ -1,0 +1,73 @@
+package org.quorate.cli;
+
+import java.time.Duration;
+import org.quorate.agent.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate --data-dir D services ...}. */
+@Command(name = "services", description = "Shows and moves the services that run on one node at a time.")
+final class ServicesCommand extends CommandGroup {
+    private static final String NAME = "name of the service";
+    private static final String NODE = "name of the node";
+
+    /** A move may take one minute. */
+    private static final Duration CHANGE_TIMEOUT = TIMEOUT.plusMinutes(1);
+
+    @Command(name = "ls", description = "Shows where each service runs, or what it waits for.")
+    int ls(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("list"), TIMEOUT, json);
+    }
+
+    @Command(name = "move", description = "Stops a service and starts it on another node.")
+    int move(
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Parameters(index = "1", paramLabel = "NODE", description = NODE) String node,
+            @Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("move").put("name", name).put("node", node), CHANGE_TIMEOUT, json);
+    }
+
+    @Command(name = "reset", description = "Tries a service again on the nodes where it has failed.")
+    int reset(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("reset").put("name", name), CHANGE_TIMEOUT, json);
+    }
+
+    @Command(name = "maintenance", description = "Moves all services away from a node, or allows them there again.")
+    int maintenance(
+            @Parameters(index = "0", paramLabel = "NODE", description = NODE) String node,
+            @Parameters(index = "1", paramLabel = "on|off", description = "begin or end the maintenance") String state,
+            @Option(names = "--json", description = JSON) boolean json) {
+        if (!state.matches("on|off")) throw wrongUsage("Expected on or off, not '" + state + "'");
+        return ask(request("maintenance").put("node", node).put("on", state.equals("on")), CHANGE_TIMEOUT, json);
+    }
+
+    @Command(
+            name = "freeze",
+            description = {
+                "Keeps all locks and services where they are during work on the network.",
+                "Those of a node that dies meanwhile wait just as long."
+            })
+    int freeze(
+            @Option(
+                            names = "--for",
+                            required = true,
+                            paramLabel = "TIME",
+                            converter = TimeArgument.class,
+                            description = "how long, such as 30m; at most 24h")
+                    Duration time,
+            @Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("freeze").put("millis", time.toMillis()), CHANGE_TIMEOUT, json);
+    }
+
+    @Command(name = "thaw", description = "Ends a freeze.")
+    int thaw(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("thaw"), CHANGE_TIMEOUT, json);
+    }
+
+    private static JsonObject request(String command) {
+        return new JsonObject().put("command", "services " + command);
+    }
+}

@@ -1,0 +1,297 @@
+package org.quorate.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.quorate.Transaction;
+import org.quorate.agent.AdminClient;
+import org.quorate.agent.Failures;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.Printable;
+import org.quorate.agent.report.StoreText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate --data-dir D store ...}. */
+@Command(
+        name = "store",
+        description = {
+            "Reads and changes values that are the same on all nodes.",
+            "Exit code 4 if there is no such entry, or if a condition is not met."
+        })
+final class StoreCommand extends CommandGroup {
+    private static final String PATH = "path of the entry, such as limits/orders";
+    private static final String LATEST = "first wait for changes that this node does not have yet";
+    private static final String IF_VERSION = "only if the entry was last changed in version V; see 'ls'";
+    private static final String IF_HELD = "only if the lease with this fencing token still holds its lock";
+
+    /** Importing and copying the whole store takes longer than other requests. */
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
+
+    @Command(name = "get", description = "Prints a value, and a line break unless it ends with one.")
+    int get(
+            @Parameters(paramLabel = "PATH", description = PATH) String path,
+            @Option(names = "--latest", description = LATEST) boolean latest,
+            @Option(names = "--raw", description = "print exactly the bytes of the value") boolean raw,
+            @Option(names = "--json", description = JSON) boolean json) {
+        JsonObject entry = AdminClient.ask(dataDir(), request("get", path).put("latest", latest), TIMEOUT);
+        if (json) {
+            out().println(entry.without("ok"));
+            return 0;
+        }
+        entry.text("lastKnownWarning").ifPresent(this::progress);
+        byte[] value =
+                entry.payload().orElseThrow(() -> new CliFailure(path + " is a directory; use 'quorate store ls'"));
+        if (raw) {
+            System.out.writeBytes(value);
+            System.out.flush();
+        } else if (entry.has("text")) {
+            String text = entry.text("text").orElse("");
+            if (Terminal.showsOutput()) text = Printable.lines(text);
+            if (text.endsWith("\n")) out().print(text);
+            else out().println(text);
+            out().flush();
+        } else {
+            throw new CliFailure("the value of " + path + " is not text; use --raw or --json");
+        }
+        return 0;
+    }
+
+    @Command(name = "put", description = "Creates or replaces a value. Creates missing directories.")
+    int put(
+            @Parameters(index = "0", paramLabel = "PATH", description = PATH) String path,
+            @Parameters(
+                            index = "1",
+                            arity = "0..1",
+                            paramLabel = "TEXT",
+                            description = "the value; - is standard input, unless it follows --")
+                    @Nullable
+                    String text,
+            @Option(names = "--file", paramLabel = "F", description = "read the value from file F; - is standard input")
+                    @Nullable
+                    String file,
+            @Option(names = "--if-version", paramLabel = "V", description = IF_VERSION) @Nullable Long version,
+            @Option(names = "--if-held", paramLabel = "TOKEN", description = IF_HELD) @Nullable Long token,
+            @Option(names = "--new", description = "only if there is no such entry") boolean isNew,
+            @Option(names = "--json", description = JSON) boolean json) {
+        if (isNew && version != null) throw wrongUsage("Use either --new or --if-version");
+        JsonObject put = step("put", path).put("base64", Base64.getEncoder().encodeToString(value(text, file)));
+        return isNew ? commit(json, token, step("if-absent", path), put) : commit(json, token, version, path, put);
+    }
+
+    private byte[] value(@Nullable String text, @Nullable String file) {
+        if (text != null && file == null) return text.equals("-") ? dash() : text.getBytes(StandardCharsets.UTF_8);
+        if (text != null || file == null) throw wrongUsage("Give the value either as TEXT or with --file");
+        return read(file);
+    }
+
+    /** Returns the standard input if it has something. Scripts without one store the dash itself. */
+    private byte[] dash() {
+        byte[] dash = {'-'};
+        if (spec().root().commandLine().getParseResult().originalArgs().contains("--")) return dash;
+        byte[] input = isInputATerminal() ? new byte[0] : read("-");
+        if (input.length > 0) return input;
+        progress("warning: nothing is piped in, so the value is \"-\"; '--file -' always reads the standard input");
+        return dash;
+    }
+
+    private static boolean isInputATerminal() {
+        try {
+            return Path.of("/dev/stdin").toRealPath().toString().matches("/dev/(pts/|tty|console).*");
+        } catch (IOException pipe) {
+            return false;
+        }
+    }
+
+    private static byte[] read(String file) {
+        String name = file.equals("-") ? "the standard input" : file;
+        try (InputStream opened = file.equals("-") ? null : Files.newInputStream(Path.of(file))) {
+            byte[] value = (opened == null ? System.in : opened).readNBytes(Transaction.MAX_VALUE_BYTES + 1);
+            if (value.length > Transaction.MAX_VALUE_BYTES)
+                throw new CliFailure(
+                        name + " has more than " + Transaction.MAX_VALUE_BYTES + " bytes, the maximum of a value");
+            return value;
+        } catch (IOException unreadable) {
+            throw new CliFailure(
+                    "cannot read " + name + ": " + Failures.message(unreadable).replace(": " + file, ""));
+        }
+    }
+
+    @Command(name = "rm", description = "Deletes a value, or a directory with everything in it.")
+    int rm(
+            @Parameters(paramLabel = "PATH", description = PATH) String path,
+            @Option(
+                            names = {"-r", "--recursive"},
+                            description = "required for a directory")
+                    boolean recursive,
+            @Option(names = "--if-version", paramLabel = "V", description = IF_VERSION) @Nullable Long version,
+            @Option(names = "--if-held", paramLabel = "TOKEN", description = IF_HELD) @Nullable Long token,
+            @Option(names = "--json", description = JSON) boolean json) {
+        if (!recursive
+                && AdminClient.ask(dataDir(), request("get", path), TIMEOUT).isTrue("directory"))
+            throw new CliFailure(path + " is a directory; delete it and everything in it with -r");
+        return commit(json, token, version, path, step("delete", path));
+    }
+
+    private int commit(boolean json, @Nullable Long token, @Nullable Long version, String path, JsonObject change) {
+        return version == null
+                ? commit(json, token, change)
+                : commit(json, token, step("if-version", path).put("version", version), change);
+    }
+
+    private int commit(boolean json, @Nullable Long token, JsonObject... steps) {
+        List<JsonObject> all = new ArrayList<>(List.of(steps));
+        if (token != null) all.add(0, new JsonObject().put("step", "if-held").put("token", token));
+        JsonObject commit = new JsonObject().put("command", "store commit").put("steps", all);
+        return ask(commit, TIMEOUT, json);
+    }
+
+    @Command(name = "ls", description = "Lists a directory.")
+    int ls(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "PATH",
+                            defaultValue = "",
+                            description = "the directory (default: the whole store)")
+                    String path,
+            @Option(
+                            names = {"-R", "--recursive"},
+                            description = "also list the directories in it")
+                    boolean recursive,
+            @Option(names = "--latest", description = LATEST) boolean latest,
+            @Option(names = "--json", description = JSON) boolean json) {
+        List<JsonObject> entries = new ArrayList<>();
+        JsonObject answer = stream(
+                request("list", path).put("recursive", recursive).put("latest", latest), line -> !entries.add(line));
+        if (!json) answer.text("lastKnownWarning").ifPresent(this::progress);
+        if (json) print(answer.without("ok").put("entries", entries), true);
+        else out().print(StoreText.entries(entries));
+        out().flush();
+        return 0;
+    }
+
+    @Command(
+            name = "watch",
+            description = {
+                "Prints the present entries and then every change as JSON, one object per line, until interrupted.",
+                "A line of kind 'version' follows when all entries of this version were printed."
+            })
+    int watch(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "PATH",
+                            defaultValue = "",
+                            description = "an entry or directory (default: the whole store)")
+                    String path,
+            @Option(
+                            names = "--after",
+                            paramLabel = "V",
+                            description = "continue after version V instead of printing the present entries")
+                    @Nullable
+                    Long after,
+            @Option(
+                            names = "--count",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "stop after this many lines of kind 'version'")
+                    long count) {
+        if (count < 0) throw wrongUsage("--count is " + count + " but must be 0 or more");
+        JsonObject request = request("watch", path);
+        if (after != null) request.put("after", after);
+        AtomicLong versions = new AtomicLong();
+        stream(request, line -> {
+            String kind = line.text("kind").orElse("");
+            if (!kind.equals("progress")) out().println(line);
+            return kind.equals("version") && versions.incrementAndGet() == count;
+        });
+        return 0;
+    }
+
+    @Command(name = "status", description = "Shows whether the store is writable, and its replicas.")
+    int status(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("status"), TIMEOUT, json);
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Creates the store with this node's replica as the first one.",
+                "Only needed if some nodes are away or cannot have a replica, such as Corosync daemons."
+            })
+    int create(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("create"), LONG_TIMEOUT, json);
+    }
+
+    @Command(
+            name = "continue",
+            description = {
+                "Continues with this node's replica after a majority of the replicas was lost for good.",
+                "Changes that only the lost replicas had are lost. The nodes of the other replicas must be off."
+            })
+    int continueAlone(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("continue"), LONG_TIMEOUT, json);
+    }
+
+    @Command(
+            name = "reset",
+            description = "Replaces this node's replica by an empty one, which receives everything from the others.")
+    int reset(@Option(names = "--json", description = JSON) boolean json) {
+        return ask(request("reset"), LONG_TIMEOUT, json);
+    }
+
+    @Command(
+            name = "export",
+            description = "Writes the whole store to a new SQLite file, like a config.db of Proxmox VE.")
+    int export(
+            @Parameters(paramLabel = "FILE", description = "the file, which must not exist") Path file,
+            @Option(names = "--json", description = JSON) boolean json) {
+        return ask(file("export", file), LONG_TIMEOUT, json);
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Reads the values from a file of 'export', a config.db of Proxmox VE, or a directory.",
+                "Checks everything first, and then replaces entries of the same name at once, or none of them."
+            })
+    int importFrom(
+            @Parameters(paramLabel = "FILE", description = "the file or directory") Path file,
+            @Option(
+                            names = "--to",
+                            paramLabel = "PATH",
+                            defaultValue = "",
+                            description = "put them into this directory (default: the root)")
+                    String to,
+            @Option(
+                            names = "--skip-invalid",
+                            description = "leave out what cannot be read or what the store cannot hold, and list it")
+                    boolean skipsInvalid,
+            @Option(names = "--json", description = JSON) boolean json) {
+        return ask(file("import", file).put("to", to).put("skipInvalid", skipsInvalid), LONG_TIMEOUT, json);
+    }
+
+    private static JsonObject file(String command, Path file) {
+        return request(command).put("file", file.toAbsolutePath().toString());
+    }
+
+    private static JsonObject request(String command) {
+        return new JsonObject().put("command", "store " + command);
+    }
+
+    private static JsonObject request(String command, String path) {
+        return request(command).put("path", path);
+    }
+
+    private static JsonObject step(String kind, String path) {
+        return new JsonObject().put("step", kind).put("path", path);
+    }
+}

@@ -1,0 +1,51 @@
+package org.quorate.cli;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.quorate.agent.AdminClient;
+import org.quorate.agent.SupportBundle;
+import org.quorate.agent.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate --data-dir D support-bundle [FILE.zip]}. */
+@Command(
+        name = "support-bundle",
+        description = {
+            "Writes a zip file that helps to explain a problem.",
+            "It contains status, links, configuration, recent events, versions and threads, but no keys,"
+                    + " passwords or tokens."
+        })
+final class SupportBundleCommand extends QuorateCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            defaultValue = "quorate-support.zip",
+            description = "the new file, which must not exist (default: ${DEFAULT-VALUE})")
+    private Path file = Path.of("");
+
+    @Override
+    public Integer call() throws IOException {
+        Path dataDir = dataDir();
+        List<JsonObject> files = AdminClient.isServing(dataDir)
+                ? AdminClient.ask(dataDir, new JsonObject().put("command", "support-bundle"), TIMEOUT)
+                        .objects("files")
+                : new SupportBundle(dataDir, dataDir.resolve("corosync.conf")).files();
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+            for (JsonObject each : files) {
+                zip.putNextEntry(new ZipEntry(each.text("name").orElse("")));
+                zip.write(each.text("text").orElse("").getBytes(StandardCharsets.UTF_8));
+                zip.closeEntry();
+            }
+        }
+        out().println("Wrote " + file + ".");
+        return 0;
+    }
+}

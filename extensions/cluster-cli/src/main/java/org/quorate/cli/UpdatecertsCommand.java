@@ -1,0 +1,34 @@
+package org.quorate.cli;
+
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.quorate.ClusterManager;
+import org.quorate.agent.AdminClient;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.ConfigJson;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate --data-dir D updatecerts}. */
+@Command(
+        name = "updatecerts",
+        description = {
+            "Replaces damaged or expiring certificates of this node.",
+            "Contacts no other node. The node can keep running."
+        })
+final class UpdatecertsCommand extends QuorateCommand implements Callable<Integer> {
+    @Option(names = "--force", description = "renew the node's certificate even if it is valid")
+    private boolean force;
+
+    @Option(names = "--json", description = JSON)
+    private boolean json;
+
+    @Override
+    public Integer call() {
+        Path dataDir = dataDir();
+        if (AdminClient.isServing(dataDir))
+            return ask(new JsonObject().put("command", "updatecerts").put("force", force), TIMEOUT, json);
+        print(ConfigJson.certificates(ClusterManager.builder().dataDir(dataDir).updateCertificates(force)), json);
+        return 0;
+    }
+}

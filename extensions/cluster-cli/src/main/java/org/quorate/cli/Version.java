@@ -1,0 +1,12 @@
+package org.quorate.cli;
+
+import org.quorate.agent.SupportBundle;
+import picocli.CommandLine.IVersionProvider;
+
+/** The version in the jar's manifest. */
+final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+        return new String[] {"quorate " + SupportBundle.version()};
+    }
+}

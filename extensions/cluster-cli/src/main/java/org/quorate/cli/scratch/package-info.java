@@ -1,0 +1,5 @@
+/** Directories that a command needs only while it runs. */
+@NullMarked
+package org.quorate.cli.scratch;
+
+import org.jspecify.annotations.NullMarked;

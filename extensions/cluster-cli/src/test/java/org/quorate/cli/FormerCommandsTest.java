@@ -1,0 +1,134 @@
+package org.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterManager;
+import org.quorate.agent.AdminClient;
+import org.quorate.agent.TestAgent;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.testkit.LoopbackAddress;
+
+/** The commands and flags of commit 47cb840 have their effect. {@code SurfaceCompatibilityTest} checks their form. */
+@Timeout(120)
+class FormerCommandsTest {
+    @TempDir
+    private Path directory;
+
+    private record Result(int exitCode, String output) {}
+
+    private Result run(String words) {
+        return execute(("--data-dir " + directory + " " + words).split(" "));
+    }
+
+    private static Result execute(String... args) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        return new Result(Main.commandLine(args, out, out).execute(args), text.toString());
+    }
+
+    private void create(String options) {
+        Result created = run("create orchard --node-name apple --link0 " + LoopbackAddress.random() + options);
+        assertThat(created.exitCode()).as(created.output()).isZero();
+    }
+
+    @Test
+    void versionsArePrinted() {
+        assertThat(run("apiver").output()).isEqualToIgnoringNewLines("1");
+        assertThat(run("link add --version")).isEqualTo(run("--version"));
+        assertThat(run("--help").output()).doesNotContain("apiver");
+        assertThat(run("leave --help").output()).doesNotContain("--limit", "--version");
+    }
+
+    @Test
+    void createWritesTheTokenCoefficient() {
+        assertThat(run("create orchard --token-coefficient -1").exitCode()).isEqualTo(2);
+        create(" --token-coefficient 650");
+
+        assertThat(ClusterConfig.read(directory.resolve("corosync.conf"))
+                        .totem()
+                        .tokenCoefficient())
+                .hasMillis(650);
+    }
+
+    @Test
+    void updatecertsReportsWhatItReplaced() {
+        create("");
+
+        assertThat(run("updatecerts --json").output()).contains("\"certificateMade\":false");
+        assertThat(run("updatecerts --force --json").output())
+                .contains("\"certificateMade\":true", "\"authorityMade\":false");
+    }
+
+    @Test
+    void limitsAndTheNodeOfARequestReachTheAgent() {
+        create("");
+        try (TestAgent agent =
+                new TestAgent(directory, null, () -> ClusterManager.builder().dataDir(directory)).start()) {
+            AtomicInteger asked = new AtomicInteger();
+            agent.node().joinRequestGroup("echo", (requester, request) -> {
+                asked.incrementAndGet();
+                return request;
+            });
+            agent.node().joinRequestGroup("broken", (requester, request) -> {
+                throw new IOException("out of order");
+            });
+
+            assertThat(run("group request echo hello --node 2 --limit 8000").output())
+                    .contains("\"answered\":[]");
+            assertThat(asked).hasValue(0);
+            assertThat(run("group request echo hello --node 1 --limit 8000").output())
+                    .contains("\"text\":\"hello\"");
+            assertThat(run("group request broken hello --node 1 --limit 8000").output())
+                    .contains("\"failed\":[{", "out of order");
+            assertThat(run("group request echo hello --limit 8001").output()).contains("8001 ms");
+            assertThat(run("await-quorum --limit 3601").output()).contains("3601000 ms");
+            assertThat(run("rotate-key --limit 601").output()).contains("601000 ms");
+            assertThat(run("quorum expected 0").output()).contains("cannot expect 0 votes");
+        }
+    }
+
+    @Test
+    void anAgentWithAConfigurationUsesItsStateDir(@TempDir Path state) throws IOException {
+        create("");
+        Path conf = directory.resolve("corosync.conf");
+        Files.writeString(conf, Files.readString(conf) + "system {\n  state_dir: " + state + "\n}\n");
+
+        assertRunsIn(state, "agent", "--conf", conf.toString(), "--node-id", "1");
+    }
+
+    @Test
+    void anAgentWithANodeIdUsesTheConfigurationInItsDirectory() {
+        create("");
+
+        assertRunsIn(directory, "agent", "--data-dir", directory.toString(), "--node-id", "1");
+    }
+
+    private static void assertRunsIn(Path dataDir, String... args) {
+        CompletableFuture<Result> agent =
+                CompletableFuture.supplyAsync(() -> execute(args), task -> new Thread(task).start());
+        Duration timeout = Duration.ofSeconds(60);
+        await().atMost(timeout).until(() -> agent.isDone() || AdminClient.isServing(dataDir));
+        assertThat(agent).isNotDone();
+        try {
+            await().atMost(timeout)
+                    .until(() -> AdminClient.ask(dataDir, new JsonObject().put("command", "status"), timeout)
+                            .isTrue("quorate"));
+        } finally {
+            AdminClient.ask(dataDir, new JsonObject().put("command", "stop"), timeout);
+        }
+        assertThat(agent.join().output()).contains("\"event\":\"start\"", "\"cluster\":\"orchard\"");
+    }
+}

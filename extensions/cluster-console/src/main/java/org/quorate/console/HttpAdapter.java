@@ -1,0 +1,89 @@
+package org.quorate.console;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpsExchange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+
+/** Connects the JDK's server to the {@link ConsoleApi}. */
+final class HttpAdapter implements HttpHandler {
+    static final int MAX_BODY_BYTES = 64 << 10;
+    /** Of a request that writes a value. JSON can escape each of its bytes as six. */
+    private static final int MAX_VALUE_BODY_BYTES = 7 * StoreRoutes.MAX_VALUE_BYTES;
+    /** How much of a refused body is read, so that its sender gets the answer and not a broken connection. */
+    private static final int MAX_DISCARDED_BYTES = 16 << 20;
+
+    private static final Map<String, String> HEADERS = Map.of(
+            "Content-Security-Policy",
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self';"
+                    + " worker-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none';"
+                    + " require-trusted-types-for 'script'; trusted-types lit-html quorate",
+            "Cache-Control",
+            "no-store",
+            "Cross-Origin-Resource-Policy",
+            "same-origin",
+            "X-Content-Type-Options",
+            "nosniff");
+
+    private final ConsoleApi api;
+
+    HttpAdapter(ConsoleApi api) {
+        this.api = api;
+    }
+
+    /** Streams stay in this method, because the server only forgets a broken connection if its handler throws. */
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        Response response = answer(exchange);
+        HEADERS.forEach(exchange.getResponseHeaders()::set);
+        response.headers().forEach(exchange.getResponseHeaders()::set);
+        if (response.stream().isPresent()) {
+            try (EventStreams.Subscription stream = response.stream().get()) {
+                exchange.sendResponseHeaders(response.status(), 0);
+                stream.copyTo(exchange.getResponseBody());
+            }
+        } else if (response.body().length == 0 || exchange.getRequestMethod().equals("HEAD")) {
+            exchange.sendResponseHeaders(response.status(), -1);
+        } else {
+            exchange.sendResponseHeaders(response.status(), response.body().length);
+            exchange.getResponseBody().write(response.body());
+            exchange.getResponseBody().flush();
+        }
+        exchange.close();
+    }
+
+    private static void discard(InputStream body) throws IOException {
+        byte[] buffer = new byte[8192];
+        for (int left = MAX_DISCARDED_BYTES, got; left > 0 && (got = body.read(buffer)) > 0; ) left -= got;
+    }
+
+    private Response answer(HttpExchange exchange) throws IOException {
+        URI uri = exchange.getRequestURI();
+        boolean isValue =
+                exchange.getRequestMethod().equals("PUT") && uri.getRawPath().contains("/store/entries/");
+        int maxBytes = isValue ? MAX_VALUE_BODY_BYTES : MAX_BODY_BYTES;
+        byte[] body = exchange.getRequestBody().readNBytes(maxBytes + 1);
+        if (body.length > maxBytes) {
+            discard(exchange.getRequestBody());
+            return Response.failure(
+                    isValue
+                            ? StoreRoutes.tooLarge()
+                            : new HttpProblem(
+                                    413, "TOO_LARGE", "a request may have 64 KiB; use the command line for more"));
+        }
+        return api.answer(new Request(
+                exchange.getRequestMethod(),
+                uri.getRawPath().substring(exchange.getHttpContext().getPath().length() - 1),
+                Objects.requireNonNullElse(uri.getRawQuery(), ""),
+                name -> Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst(name), ""),
+                ByteBuffer.wrap(body),
+                exchange.getRemoteAddress().getAddress().getHostAddress(),
+                exchange.getLocalAddress().getAddress(),
+                exchange instanceof HttpsExchange));
+    }
+}

@@ -1,0 +1,238 @@
+package org.quorate.console;
+
+import static org.quorate.console.WorkNotes.note;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.quorate.ClusterStatus;
+import org.quorate.LinkDiagnosis;
+import org.quorate.LinkStatus;
+import org.quorate.Member;
+import org.quorate.Quorum;
+import org.quorate.QuorumExplanation;
+import org.quorate.QuorumExplanation.MissingNode;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.NodeReport;
+import org.quorate.agent.report.StoreHealth;
+import org.quorate.spi.QuorumState;
+
+/** Says whether the cluster may act, who is missing, and why. The decision itself is the quorum provider's. */
+final class Overview {
+    /** How long a node that has just started is said to look for the others, instead of lacking quorum. */
+    private static final Duration LOOKING = Duration.ofSeconds(15);
+
+    private final NodeReport report;
+    private final ClusterStatus status;
+    private final Quorum quorum;
+    private final QuorumExplanation explanation;
+
+    Overview(NodeReport report) {
+        this.report = report;
+        this.status = report.cluster();
+        this.quorum = status.quorum();
+        this.explanation = quorum.explanation();
+    }
+
+    static String band(NodeReport report) {
+        ClusterStatus status = report.cluster();
+        if (status.quorum().isQuorate()) {
+            if (!WorkNotes.isStoreDown(report)) return "quorate";
+            return report.store().state() == StoreHealth.State.NO_DATA ? "no-data" : "read-only";
+        }
+        boolean hasLostNobody = status.quorum().explanation().missing().stream()
+                .allMatch(each -> each.since().isEmpty());
+        boolean hasJustStarted = !status.peers().isEmpty()
+                && status.peers().stream().allMatch(peer -> peer.age().compareTo(LOOKING) < 0);
+        return hasLostNobody && hasJustStarted ? "looking" : "no-quorum";
+    }
+
+    JsonObject json() {
+        return new JsonObject()
+                .put("band", band(report))
+                .put("summary", summary())
+                .put("outlook", outlook())
+                .put(
+                        "fragile",
+                        quorum.isQuorate()
+                                && hasVotes()
+                                && status.config().nodes().size() > 1
+                                && mayFail() == 0)
+                .put("seats", seats())
+                .put("notes", notes())
+                .put("remedies", remedies());
+    }
+
+    private boolean hasVotes() {
+        return explanation.basis() != QuorumState.Basis.RULE;
+    }
+
+    private String summary() {
+        if (explanation.basis() != QuorumState.Basis.VOTES) return explanation.reason();
+        return quorum.presentVotes() + " of " + count(quorum.expectedVotes(), "vote") + verb(quorum.presentVotes())
+                + "present, " + quorum.requiredVotes() + verb(quorum.requiredVotes()) + "needed.";
+    }
+
+    private String outlook() {
+        if (!quorum.isQuorate()) return "Nothing can be changed without quorum, so that two halves never act at once.";
+        if (WorkNotes.isStoreDown(report))
+            return "In spite of quorum, nothing can be written, no lock is granted and no service starts.";
+        if (status.config().nodes().size() == 1) return "No other nodes yet.";
+        if (!hasVotes()) return "";
+        int nodes = mayFail();
+        if (nodes > 0) return nodes == 1 ? "One more node may fail." : nodes + " more nodes may fail.";
+        boolean isCertain = !quorum.state().flags().contains(QuorumState.Flag.AUTO_TIE_BREAKER)
+                && status.view().members().stream().allMatch(each -> each.votes() > explanation.votesToSpare());
+        return "If one more node fails, the cluster " + (isCertain ? "stops." : "may stop.");
+    }
+
+    /** Returns how many nodes may fail, even if they are those with the most votes. */
+    private int mayFail() {
+        List<Integer> votes = status.view().members().stream()
+                .map(Member::votes)
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        int spare = explanation.votesToSpare();
+        int nodes = 0;
+        while (nodes < votes.size() - 1 && votes.get(nodes) <= spare) spare -= votes.get(nodes++);
+        return nodes;
+    }
+
+    /** Returns everybody who has votes, those that count first. */
+    private List<JsonObject> seats() {
+        List<JsonObject> seats = new ArrayList<>();
+        for (Member each : status.view().members()) seats.add(seat(each.name(), each.votes(), true));
+        seats.add(seat("Quorum device", quorum.state().deviceVotes(), isDeviceVoting())
+                .put("device", true));
+        for (MissingNode each : explanation.missing())
+            seats.add(seat(each.node().name(), each.node().votes(), false).putText("since", each.since()));
+        seats.removeIf(seat -> seat.number("votes").orElseThrow() == 0);
+        return seats;
+    }
+
+    private boolean isDeviceVoting() {
+        return quorum.presentVotes() > votes(status.view().members());
+    }
+
+    private static JsonObject seat(String name, int votes, boolean isPresent) {
+        return new JsonObject().put("name", name).put("votes", votes).put("present", isPresent);
+    }
+
+    private List<JsonObject> notes() {
+        List<JsonObject> notes = new ArrayList<>();
+        for (MissingNode each : explanation.missing()) notes.add(missing(each));
+        notes.addAll(WorkNotes.notes(report));
+        for (LinkStatus link : status.links())
+            if (link.diagnosis().kind().isTrouble())
+                status.view().member(link.peer()).ifPresent(peer -> notes.add(troubled(link, peer)));
+        for (String warning : explanation.warnings()) notes.add(note(Severity.WARN, "Check the votes", warning));
+        if (!status.isSecure())
+            notes.add(
+                    note(Severity.WARN, "Packets are not authenticated", "anybody on the network can pose as a node"));
+        return notes;
+    }
+
+    private JsonObject missing(MissingNode missing) {
+        Member node = missing.node();
+        String title = node.name() + (missing.since().isPresent() ? " has been missing" : " has not been seen yet");
+        return note(Severity.FAULT, title, evidence(node))
+                .put("nodeId", node.id().value())
+                .putText("since", missing.since());
+    }
+
+    private String evidence(Member node) {
+        List<LinkStatus> links = status.links().stream()
+                .filter(link -> link.peer().equals(node.id()))
+                .toList();
+        if (links.stream().anyMatch(LinkStatus::isUp)) return "a link to it is up, but it is not in the ring";
+        if (status.exits().containsKey(node.id())) return "its process has exited: its host reported a closed port";
+        return links.stream()
+                .filter(link ->
+                        link.diagnosis().kind().isTrouble() && link.diagnosis().kind() != LinkDiagnosis.Kind.SILENT)
+                .map(link -> "link " + link.link() + ": " + link.diagnosis().message())
+                .findFirst()
+                .orElse("it answers on no link: its host is off, or it is cut off or hangs and may still run");
+    }
+
+    private JsonObject troubled(LinkStatus link, Member peer) {
+        String effect = link.isActive() ? "data runs on this link" : "data is not affected: it runs on another link";
+        if (status.links().stream().noneMatch(each -> each.peer().equals(peer.id()) && each.isActive()))
+            effect = "no link carries data to this node";
+        return note(Severity.WARN, describe(link, peer.name()), effect)
+                .put("nodeId", peer.id().value())
+                .put("link", link.link());
+    }
+
+    private List<JsonObject> remedies() {
+        if (quorum.isQuorate()) return WorkNotes.isStoreDown(report) ? WorkNotes.remedies(report.store()) : List.of();
+        List<JsonObject> steps = waysToQuorum();
+        if (report.store().lacksMajority())
+            steps.add(note(
+                    Severity.WARN,
+                    "If their data is lost for good, then let the store continue without them",
+                    "quorum alone leaves the store read-only; this page offers the step once there is quorum"));
+        return steps;
+    }
+
+    /** Returns the ways back to quorum, the dangerous one last. */
+    private List<JsonObject> waysToQuorum() {
+        List<JsonObject> steps = new ArrayList<>();
+        List<Member> silent = quorum.missing().stream()
+                .filter(each -> !status.exits().containsKey(each.id()))
+                .toList();
+        String names = silent.stream().map(Member::name).collect(Collectors.joining(", "));
+        int absent =
+                votes(quorum.missing()) + (isDeviceVoting() ? 0 : quorum.state().deviceVotes());
+        if (hasVotes() && !names.isEmpty() && absent >= quorum.requiredVotes())
+            steps.add(note(
+                    Severity.INFO,
+                    "See whether the missing nodes run: " + names,
+                    "that side can have " + count(absent, "vote")
+                            + ", so it may be the cluster while this side is cut off"));
+        steps.add(note(
+                Severity.INFO,
+                "Start or reconnect what is missing",
+                explanation.advice().orElse("")));
+        String danger =
+                "only if you know that they are off: if they run somewhere, both halves act and data may be lost";
+        if (explanation.basis() == QuorumState.Basis.ALL_TOGETHER)
+            steps.add(note(Severity.WARN, "If the missing nodes stay off, stop waiting for them", danger)
+                    .put("action", "cancel-wait"));
+        else if (hasVotes() && quorum.presentVotes() > 0)
+            steps.add(note(
+                            Severity.WARN,
+                            "If the missing nodes stay off, lower the expected votes to " + quorum.presentVotes(),
+                            danger)
+                    .put("action", "expected"));
+        return steps;
+    }
+
+    static String describe(LinkStatus link, String peer) {
+        String state = switch (link.diagnosis().kind()) {
+            case SOUND -> "works";
+            case CONNECTING -> "is connecting";
+            case ONE_WAY -> "works in one direction only";
+            case SILENT -> "is silent";
+            case REFUSED -> "delivers packets that are rejected";
+            case NO_SOCKET -> "cannot use this node's address";
+            case LATE -> "answers too late";
+            case LOSSY -> "loses packets";
+            case NO_MTU -> "carries no full frames";
+        };
+        return "Link " + link.link() + " to " + peer + " " + state;
+    }
+
+    private static int votes(List<Member> nodes) {
+        return nodes.stream().mapToInt(Member::votes).sum();
+    }
+
+    private static String verb(int number) {
+        return number == 1 ? " is " : " are ";
+    }
+
+    static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,72 @@
+package org.quorate.console;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.ClusterStatus;
+import org.quorate.Member;
+import org.quorate.NodeId;
+import org.quorate.ServiceStatus.Service;
+import org.quorate.ServiceStatus.State;
+import org.quorate.agent.report.NodeReport;
+
+/** Writes to the {@link ActivityLog} what has no callback, by comparing reports. Not thread-safe. */
+final class StatusActivity {
+    private static final Set<State> TROUBLES = Set.of(State.FAILED, State.WAITING, State.FENCING);
+
+    private final ActivityLog log;
+    private final Map<String, State> troubledServices = new HashMap<>();
+    private Map<NodeId, Instant> exits = Map.of();
+    private boolean wasStoreDown;
+
+    StatusActivity(ActivityLog log) {
+        this.log = log;
+    }
+
+    void update(NodeReport report) {
+        exits(report.cluster());
+        store(report);
+        services(report);
+    }
+
+    private void exits(ClusterStatus status) {
+        for (Member each : status.quorum().missing())
+            if (status.exits().containsKey(each.id()) && !exits.containsKey(each.id()))
+                log.add(
+                        "node",
+                        Severity.FAULT,
+                        each.name(),
+                        "The process of " + each.name() + " has exited",
+                        "its host reports that its port is closed");
+        exits = status.exits();
+    }
+
+    private void store(NodeReport report) {
+        if (!wasStoreDown && WorkNotes.isStoreDown(report)) {
+            wasStoreDown = true;
+            log.add(
+                    "store",
+                    Severity.FAULT,
+                    "",
+                    WorkNotes.title(report.store()),
+                    report.store().reason());
+        } else if (wasStoreDown && report.store().store().isWritable()) {
+            wasStoreDown = false;
+            log.add("store", Severity.GOOD, "", "The store is writable", "");
+        }
+    }
+
+    private void services(NodeReport report) {
+        for (Service each : report.services()) {
+            boolean isNews = TROUBLES.contains(each.state())
+                    ? troubledServices.put(each.name(), each.state()) != each.state()
+                    : each.state() == State.RUNNING && troubledServices.remove(each.name()) != null;
+            if (isNews) log.add("service", WorkNotes.severity(each), "", WorkNotes.title(each), each.message());
+        }
+        troubledServices
+                .keySet()
+                .retainAll(report.services().stream().map(Service::name).collect(Collectors.toSet()));
+    }
+}

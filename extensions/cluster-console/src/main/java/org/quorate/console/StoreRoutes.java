@@ -1,0 +1,93 @@
+package org.quorate.console;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterStore;
+import org.quorate.Transaction;
+import org.quorate.agent.Failures;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.console.Route.Call;
+
+/** Browses and edits the store. Every change names the version of the entry that it replaces. */
+final class StoreRoutes {
+    /** Most entries of one directory in an answer; the others are only counted. */
+    private static final int MAX_ENTRIES = 1000;
+
+    /** Largest value that the console writes, whatever its content. */
+    static final int MAX_VALUE_BYTES = 64 << 10;
+
+    private final Operations operations;
+
+    StoreRoutes(Operations operations) {
+        this.operations = operations;
+    }
+
+    List<Route> all() {
+        return List.of(
+                new Route(
+                        "GET /store", Role.VIEWER, call -> Response.ok(operations.ask("store status", call.fields()))),
+                new Route("GET /store/directories/{path}", Role.VIEWER, this::list),
+                new Route("GET /store/entries/{path}", Role.VIEWER, this::read),
+                new Route("PUT /store/entries/{path}", Role.ADMIN, this::write),
+                new Route("DELETE /store/entries/{path}", Role.ADMIN, this::delete));
+    }
+
+    private Response list(Call call) {
+        List<JsonObject> entries = new ArrayList<>();
+        AtomicInteger count = new AtomicInteger();
+        JsonObject answer = operations.ask("store list", call.fields(), entry -> {
+            if (count.incrementAndGet() <= MAX_ENTRIES) entries.add(entry.without("kind"));
+        });
+        return Response.ok(answer.put("entries", entries).put("omitted", count.get() - entries.size()));
+    }
+
+    private Response read(Call call) {
+        JsonObject entry = operations.ask("store get", call.fields());
+        if (call.role() != Role.ADMIN && entry.text("path").orElseThrow().startsWith(ClusterStore.CLUSTER + "/"))
+            throw new HttpProblem(403, "FORBIDDEN", "a read-only session cannot read the cluster's own entries");
+        return Response.ok(entry);
+    }
+
+    private Response write(Call call) {
+        if (call.fields()
+                .payload()
+                .filter(value -> value.length > MAX_VALUE_BYTES)
+                .isPresent()) throw tooLarge();
+        return commit(call, "put", "Write {path}");
+    }
+
+    static HttpProblem tooLarge() {
+        return new HttpProblem(
+                413,
+                "TOO_LARGE",
+                "the console writes values of up to " + MAX_VALUE_BYTES
+                        + " bytes; 'quorate store put --file' takes up to " + Transaction.MAX_VALUE_BYTES);
+    }
+
+    private Response delete(Call call) {
+        try {
+            return commit(call, "delete", "Delete {path}");
+        } catch (RuntimeException failed) {
+            String code = Code.CONFLICT.name();
+            if (call.request().version().isPresent() || !Failures.reason(failed).equals(code)) throw failed;
+            throw new HttpProblem(412, code, "to delete an entry, read it and send its version in the header If-Match");
+        }
+    }
+
+    private Response commit(Call call, String step, String title) {
+        JsonObject condition =
+                new JsonObject().putText("path", call.fields().text("path")).put("step", "if-absent");
+        call.request()
+                .version()
+                .ifPresent(version -> condition.put("step", "if-version").put("version", version));
+        call.fields()
+                .put(
+                        "steps",
+                        List.of(
+                                condition,
+                                new JsonObject().putAll(call.fields()).put("step", step)));
+        return Response.ok(operations.perform("store commit", title, call).without("text"));
+    }
+}

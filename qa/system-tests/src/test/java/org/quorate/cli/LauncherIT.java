@@ -1,0 +1,95 @@
+package org.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.interop.Await;
+import org.quorate.qa.Project;
+import org.quorate.testkit.FreePort;
+import org.sqlite.util.OSInfo;
+
+/** The script {@code examples/quorate} with the jars of this build. All other tests have the libraries of tests, too. */
+@EnabledOnOs(OS.LINUX)
+class LauncherIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @TempDir
+    Path folder;
+
+    private final List<Process> processes = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (Process each : processes) {
+            each.descendants().forEach(ProcessHandle::destroyForcibly);
+            each.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void theArbiterHasItsLibraries() throws IOException {
+        launch("quickstart", "--arbiter");
+        awaitOutput("have one vote each");
+    }
+
+    @Test
+    void anAgentStartsFromTheArchiveAndWithoutASignedJar() throws Exception {
+        Process create = launch(
+                "create", "c", "--data-dir", "data", "--node-name", "n", "--link0", "127.0.0.1,port=" + FreePort.udp());
+        assertThat(create.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(create.exitValue()).as(read("output")).isZero();
+
+        launch("agent", "--data-dir", "data");
+        awaitOutput("\"event\":\"view\"");
+
+        List<String> classes = read("classes").lines().toList();
+        assertThat(classes)
+                .filteredOn(line -> line.contains(".RingEngine source"))
+                .singleElement()
+                .asString()
+                .contains("shared objects file");
+        assertThat(classes)
+                .filteredOn(line -> line.contains("org.bouncycastle"))
+                .isEmpty();
+        if (!OSInfo.isMusl())
+            assertThat(folder).as("the temporary directory").isDirectoryNotContaining("glob:**libsqlitejdbc.so");
+    }
+
+    private Process launch(String... words) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                        Project.EXAMPLES.resolve("quorate").toString())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("output").toFile());
+        builder.command().addAll(List.of(words));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=classes -Djava.io.tmpdir=" + folder);
+        Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    private void awaitOutput(String text) {
+        Await.until(LIMIT, text, () -> read("output"), () -> read("output").contains(text));
+    }
+
+    private String read(String file) {
+        try {
+            return Files.readString(folder.resolve(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package org.quorate.cli.vqsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.interop.RequiresCorosync;
+
+/**
+ * New random scripts in every run, through corosync-vqsim and through ours: the status after each command is the same,
+ * or the difference has a name ({@link Explanation}). The seed is printed; {@code -Dvqsim.seed=N} repeats the run,
+ * {@code -Dvqsim.script=N} one script, {@code -Dvqsim.scripts=N} sets how many there are.
+ */
+@RequiresCorosync
+class RandomScriptsTest {
+    private static final int SCRIPTS = Integer.getInteger("vqsim.scripts", 50);
+    private static final int AT_ONCE = Integer.getInteger("vqsim.parallel", 34);
+
+    private static final int ATTEMPTS = 4;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void theOriginalIsInstalled() {
+        boolean installed = List.of(System.getenv().getOrDefault("PATH", "").split(":")).stream()
+                .anyMatch(bin -> Files.isExecutable(Path.of(bin, RealVqsim.COMMAND)));
+        String missing = RealVqsim.COMMAND + " is not installed (Debian: apt install corosync-vqsim)";
+        if ("required".equals(System.getenv("QUORATE_INTEROP")))
+            assertThat(installed).as(missing).isTrue();
+        Assumptions.assumeTrue(installed, missing);
+    }
+
+    @Test
+    void bothSimulatorsShowTheSameOrTheDifferenceHasAName() throws Exception {
+        long seed = Long.getLong("vqsim.seed", System.nanoTime());
+        Long one = Long.getLong("vqsim.script");
+        System.out.println("random scripts of -Dvqsim.seed=" + seed);
+        List<Long> seeds = one != null
+                ? List.of(one)
+                : new SplittableRandom(seed).longs(SCRIPTS, 0, 1L << 40).boxed().toList();
+        ExecutorService workers = Executors.newFixedThreadPool(AT_ONCE);
+        Map<Explanation, Integer> results = new EnumMap<>(Explanation.class);
+        List<String> unexplained = new ArrayList<>();
+        try {
+            List<Future<ScriptRun.Result>> runs = new ArrayList<>();
+            for (long script : seeds) runs.add(workers.submit(() -> run(script)));
+            for (Future<ScriptRun.Result> run : runs) {
+                ScriptRun.Result result = run.get();
+                results.merge(result.explanation(), 1, Integer::sum);
+                if (result.explanation() == Explanation.NONE) unexplained.add(result.report());
+            }
+        } finally {
+            workers.shutdownNow();
+        }
+        System.out.println("random scripts: " + results);
+        unexplained.forEach(report -> System.out.println("unexplained, -Dvqsim.seed=" + seed + ": " + report));
+        assertThat(unexplained).as("-Dvqsim.seed=%d", seed).hasSizeLessThanOrEqualTo(one != null ? 0 : SCRIPTS / 50);
+        if (one != null) return;
+        // Names are for exceptions, and so is what has none (about one script in a thousand, see quorum.md): a fault
+        // that looks like one of them would make it frequent.
+        assertThat(results.getOrDefault(Explanation.SAME, 0)).as("the same").isGreaterThan(SCRIPTS * 7 / 10);
+        assertThat(results.getOrDefault(Explanation.RACE, 0)).as("races").isLessThan(Math.max(3, SCRIPTS / 10));
+    }
+
+    /** A difference without a name has to come again. */
+    private ScriptRun.Result run(long seed) {
+        ScriptRun.Result first = once(seed, 0);
+        if (first.explanation() != Explanation.NONE) return first;
+        for (int again = 1; again < ATTEMPTS; again++) {
+            ScriptRun.Result result = once(seed, again);
+            if (result.explanation() != Explanation.NONE) return new ScriptRun.Result(Explanation.RACE, first.report());
+        }
+        return first;
+    }
+
+    private ScriptRun.Result once(long seed, int attempt) {
+        RandomScript script = RandomScript.of(seed);
+        Path own = folder.resolve(seed + "-" + attempt);
+        try (RealVqsim real = RealVqsim.start(own, script.configuration(own.toString()))) {
+            return new ScriptRun(script, real).run();
+        } catch (AssertionError | IOException failure) {
+            return new ScriptRun.Result(Explanation.NONE, "-Dvqsim.script=" + seed + ": " + failure);
+        }
+    }
+}

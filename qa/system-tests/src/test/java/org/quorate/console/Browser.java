@@ -1,0 +1,210 @@
+package org.quorate.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WindowType;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+
+/** Headless Chromium, operated with the keyboard only: controls are reached with Tab and pressed with Enter. */
+final class Browser implements AutoCloseable {
+    /** Returns how many times Tab is needed to reach the control with a name; null if there is none. */
+    private static final String DISTANCE = """
+        const scope = [...document.querySelectorAll('dialog[open]')].at(-1) ?? document;
+        const all = [...scope.querySelectorAll('a, button, input, select, textarea, summary, [tabindex="0"]')]
+            .filter((it) => !it.disabled && it.checkVisibility());
+        const goal = all.findIndex((it) =>
+            [it.name, it.textContent.trim(), it.ariaLabel?.split(': ').at(-1)].includes(arguments[0]));
+        if (goal < 0) return null;
+        window.wasPressed = false;
+        all[goal].addEventListener('click', () => (window.wasPressed = true), { once: true });
+        const here = all.indexOf(document.activeElement);
+        return here < 0 ? 1 : goal - here;
+        """;
+
+    private static final String AXE = """
+        return axe.run({ preload: false, resultTypes: ['violations'] }).then(({ violations }) =>
+            violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)));
+        """;
+
+    private final ChromeDriver driver;
+    private final String blankWindow;
+
+    /** Skips the test if there is no browser, unless {@code QUORATE_BROWSER=required}. */
+    Browser() {
+        Optional<File> chromium = onPath("chromium");
+        Optional<File> chromedriver = onPath("chromedriver");
+        boolean isInstalled = chromium.isPresent() && chromedriver.isPresent();
+        String advice = "the tests of the console need a browser: apt install chromium chromium-driver";
+        if ("required".equals(System.getenv("QUORATE_BROWSER")))
+            assertThat(isInstalled).as(advice).isTrue();
+        if (!isInstalled) System.err.println("Skipped: " + advice);
+        assumeTrue(isInstalled, advice);
+        ChromeOptions options = new ChromeOptions()
+                .setBinary(chromium.orElseThrow())
+                .addArguments(
+                        "--headless",
+                        "--disable-gpu",
+                        "--disable-dev-shm-usage",
+                        "--disable-background-networking",
+                        "--disable-component-update",
+                        "--no-proxy-server",
+                        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                        "--window-size=1440,1000");
+        if (System.getProperty("user.name").equals("root")) options.addArguments("--no-sandbox");
+        options.setScriptTimeout(AgentProcess.TIMEOUT);
+        driver = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(chromedriver.orElseThrow())
+                        .withTimeout(AgentProcess.TIMEOUT)
+                        .build(),
+                options);
+        blankWindow = driver.getWindowHandle();
+    }
+
+    private static Optional<File> onPath(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(directory -> new File(directory, program))
+                .filter(File::canExecute)
+                .findFirst();
+    }
+
+    /** Opens a window and returns its handle. */
+    String open(URI address) {
+        driver.switchTo().newWindow(WindowType.WINDOW);
+        cdp("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+        go(address);
+        return driver.getWindowHandle();
+    }
+
+    Browser go(URI address) {
+        driver.get(address.toString());
+        return this;
+    }
+
+    Browser in(String window) {
+        driver.switchTo().window(window);
+        return this;
+    }
+
+    Object script(String source, Object... arguments) {
+        return driver.executeScript(source, arguments);
+    }
+
+    void cdp(String command, Map<String, Object> parameters) {
+        driver.executeCdpCommand(command, parameters);
+    }
+
+    String text() {
+        return script("return document.body.innerText").toString();
+    }
+
+    Browser sees(String... texts) {
+        return eventually(() -> assertThat(text()).contains(texts));
+    }
+
+    Browser eventually(Runnable assertion) {
+        await().atMost(AgentProcess.TIMEOUT)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(assertion::run);
+        return this;
+    }
+
+    /** Tries again if the button was disabled for a moment, as it is when a busy node answers late. */
+    Browser press(String name) {
+        return eventually(() -> {
+            reach(name);
+            new Actions(driver).sendKeys(Keys.ENTER).perform();
+            assertThat(script("return window.wasPressed"))
+                    .as("%s was pressed", name)
+                    .isNotEqualTo(false);
+        });
+    }
+
+    Browser type(String name, String text) {
+        eventually(() -> reach(name));
+        holding(Keys.CONTROL, "a");
+        cdp("Input.insertText", Map.of("text", text));
+        return this;
+    }
+
+    Browser choose(String name, String option) {
+        eventually(() -> reach(name));
+        new Actions(driver).sendKeys(option).perform();
+        return this;
+    }
+
+    Browser paste(String name) {
+        eventually(() -> reach(name));
+        holding(Keys.CONTROL, "v");
+        return this;
+    }
+
+    private void reach(String name) {
+        Long distance = (Long) script(DISTANCE, name);
+        for (int tries = 0; tries < 3 && distance != null && distance != 0; tries++) {
+            String tabs = Keys.TAB.toString().repeat(Math.abs(distance.intValue()));
+            if (distance < 0) holding(Keys.SHIFT, tabs);
+            else new Actions(driver).sendKeys(tabs).perform();
+            distance = (Long) script(DISTANCE, name);
+        }
+        assertThat(distance)
+                .withFailMessage(() -> "Tab does not reach '" + name + "' in:\n" + text())
+                .isZero();
+    }
+
+    private void holding(Keys modifier, String keys) {
+        new Actions(driver).keyDown(modifier).sendKeys(keys).keyUp(modifier).perform();
+    }
+
+    /** Returns what axe finds wrong with the page. */
+    List<?> barriers() throws IOException {
+        if (script("return !window.axe").equals(true))
+            cdp("Runtime.evaluate", Map.of("expression", Assets.read(Assets.webJar("axe-core") + "axe.min.js")));
+        return (List<?>) script(AXE);
+    }
+
+    Browser isAccessible() throws IOException {
+        assertThat(barriers()).isEmpty();
+        return this;
+    }
+
+    byte[] screenshot() {
+        return driver.getScreenshotAs(OutputType.BYTES);
+    }
+
+    /** Returns and clears the warnings and errors of all pages, except failed requests and axe's use of a canvas. */
+    List<String> log() {
+        return driver.manage().logs().get("browser").getAll().stream()
+                .map(LogEntry::getMessage)
+                .filter(line -> !line.matches(".*/api/v1/.*Failed to load resource.*|.*(ERR_CONNECTION|Canvas2D).*"))
+                .toList();
+    }
+
+    void closeWindows() {
+        for (String window : driver.getWindowHandles())
+            if (!window.equals(blankWindow)) driver.switchTo().window(window).close();
+        in(blankWindow);
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

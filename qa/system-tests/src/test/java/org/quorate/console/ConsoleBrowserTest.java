@@ -1,0 +1,248 @@
+package org.quorate.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterKey;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.NodeConfig;
+import org.quorate.SingletonOptions;
+import org.quorate.testing.TestCluster;
+
+/** The console in a real browser. No test may leave an error or a violation of the CSP in the browser's log. */
+@Timeout(600)
+class ConsoleBrowserTest {
+    @AutoClose
+    private static Browser browser;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = new Browser();
+    }
+
+    @AfterEach
+    void checkLog() {
+        List<String> log = browser.log();
+        browser.closeWindows();
+        assertThat(log).isEmpty();
+    }
+
+    @Test
+    void twoAgentsFormAClusterChangeItAndFail(@TempDir Path directory) throws Exception {
+        try (AgentProcess apple = AgentProcess.start(directory, "apple");
+                AgentProcess pear = AgentProcess.start(directory, "pear")) {
+            String first = browser.open(apple.link());
+            browser.sees("In no cluster yet")
+                    .type("name", "orchard")
+                    .type("link0", apple.address())
+                    .type("node", "apple")
+                    .press("Create cluster");
+            browser.sees("1 of 1 vote")
+                    .press("Add a node")
+                    .press("Copy both")
+                    .sees("Copied the information and the token");
+            String second = browser.open(pear.link());
+            browser.paste("text").press("Continue").sees("by way of apple").isAccessible();
+            browser.in(second)
+                    .type("link0", pear.address())
+                    .type("node", "pear")
+                    .press("Join orchard")
+                    .sees("2 of 2 votes");
+            browser.in(first)
+                    .sees("pear has joined", "2 of 2 votes", "the cluster stops")
+                    .press("Close");
+
+            changeAtOnce(first, second);
+            assertThat(apple.log())
+                    .content()
+                    .contains("\"Set the token timeout to 4000 ms\",\"role\":\"admin\",\"client\":\"127.0.0.1\"");
+
+            pear.kill();
+            browser.in(first)
+                    .press("Overview")
+                    .sees(
+                            "No quorum",
+                            "pear has been missing since",
+                            "Its process has exited",
+                            "How to get quorum back")
+                    .isAccessible();
+            browser.in(second).sees("No answer for", "This is the state of");
+            assertThat(browser.text()).doesNotContain("Quorate", "Live");
+            for (String window : List.of(first, second))
+                assertThat(browser.in(window)
+                                .script("return performance.getEntriesByType('navigation')[0].name")
+                                .toString())
+                        .as("was never loaded again")
+                        .contains("#login=");
+        }
+    }
+
+    private static void changeAtOnce(String first, String second) throws IOException {
+        previewTokenTimeout(first, "4000");
+        previewTokenTimeout(second, "3600");
+        browser.press("Back");
+        assertThat(browser.script("return document.querySelector('[name=millis]').value"))
+                .isEqualTo("3600");
+        browser.type("millis", "3500").press("Preview").sees("+  token: 3500");
+        browser.in(first).press("Change on 2 nodes").sees("Done.").press("Close");
+        browser.in(second)
+                .press("Change on 2 nodes")
+                .sees("Somebody was faster", "-  token: 4000", "+  token: 3500")
+                .isAccessible();
+        browser.press("Cancel").press("Activity").sees("changed the token timeout\nmade on apple");
+    }
+
+    private static void previewTokenTimeout(String window, String millis) {
+        browser.in(window)
+                .press("Configuration")
+                .sees("Token timeout in effect", "quorate qnetd token orchard", "quorate qdevice setup")
+                .press("change the token timeout")
+                .type("millis", millis)
+                .press("Preview")
+                .sees("+  token: " + millis);
+    }
+
+    @Test
+    void editsSurviveConflictsAndLoginsAndMarkupStaysText() throws Exception {
+        ClusterConfig config = ClusterConfig.builder("test")
+                .node(NodeConfig.of(1, "<b>x</b>", "127.0.0.1"))
+                .build();
+        try (TestCluster cluster = TestCluster.start(1, (id, node) -> node.config(config, ClusterKey.generate()));
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            ClusterStore store = cluster.node(1).store();
+            store.put("limit", "500").join();
+            browser.open(console.loginLink(Role.ADMIN));
+            browser.sees("seen from <b>x</b>");
+            assertThat(browser.script("return location.hash + document.cookie")).isEqualTo("");
+            browser.press("Store").press("limit").type("value", "600");
+            store.put("limit", "<img src=x onerror=alert(1)>").join();
+            browser.sees("while you typed: <img src=x").isAccessible().press("Keep mine");
+
+            browser.script("fetch('api/v1/sessions/current', {method: 'DELETE', "
+                    + "headers: {'X-Quorate': localStorage['quorate-key /']}})");
+            browser.type("secret", console.loginLink(Role.ADMIN).toString())
+                    .press("Log in")
+                    .press("Save");
+            browser.eventually(
+                    () -> assertThat(store.get("limit").orElseThrow().text()).isEqualTo("600"));
+
+            browser.go(console.loginLink(Role.VIEWER)).sees("Read-only", "Nodes and links");
+            assertThat(browser.text()).doesNotContain("Add a node");
+        }
+    }
+
+    @Test
+    void anUnsavedValueIsNotDroppedWithoutAQuestion() throws IOException {
+        try (TestCluster cluster = TestCluster.start(1);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            ClusterStore store = cluster.node(1).store();
+            store.put("limit", "500").join();
+            browser.open(console.loginLink(Role.ADMIN));
+            browser.press("Store").press("New value").type("path", "motd").type("text", "two\nlines");
+            browser.press("Create").sees("9 bytes");
+            assertThat(store.get("motd").orElseThrow().text()).isEqualTo("two\nlines");
+            browser.type("value", "typed")
+                    .press("limit")
+                    .sees("Discard your edit?")
+                    .press("Cancel");
+            assertThat(browser.script("return document.querySelector('[name=value]').value"))
+                    .isEqualTo("typed");
+            browser.press("limit").press("Discard").sees("3 bytes");
+        }
+    }
+
+    @Test
+    void aSurvivorSeesWhatDoesNotWorkAndFindsTheWayOut() throws Exception {
+        try (TestCluster cluster = TestCluster.start(3);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            for (ClusterManager node : cluster.nodes()) {
+                node.singleton("mailer", lease -> () -> {});
+                node.singleton("billing", SingletonOptions.DEFAULT.restarts(0), lease -> {
+                    throw new IOException("no database ".repeat(40));
+                });
+            }
+            browser.open(console.loginLink(Role.ADMIN));
+            browser.sees("Service billing has failed", "no database")
+                    .press("Locks")
+                    .sees("runs on node-");
+            assertThat(browser.script("return [...document.querySelectorAll('.scroll')]"
+                            + ".every((it) => it.scrollWidth <= it.clientWidth)"))
+                    .as("the actions are in sight")
+                    .isEqualTo(true);
+            cluster.node(1).services().move("mailer", "node-3").join();
+
+            cluster.partition(1);
+            browser.sees("This is the last known state, of", "was last on node-3")
+                    .isAccessible();
+            browser.press("Overview").press("Lower expected votes…").sees("The store stays read-only");
+            browser.type("typed", "they are off").press("Lower expected votes");
+            browser.sees("How to make the store writable", "Start or reconnect node-2, node-3")
+                    .isAccessible();
+            assertThat(browser.script("return document.querySelector('h1').textContent"))
+                    .isEqualTo("The store is read-only");
+            cluster.kill(2);
+            cluster.kill(3);
+            browser.press("Continue the store…")
+                    .type("typed", "yes")
+                    .press("Continue the store")
+                    .sees("exactly");
+            browser.type("typed", "their data is lost").press("Continue the store");
+            browser.sees("Quorate", "The store is writable");
+        }
+    }
+
+    @Test
+    void aPageOnAnotherPortCanNeitherUseNorStealTheSession() throws Exception {
+        CompletableFuture<String> stolen = new CompletableFuture<>();
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        other.createContext("/", exchange -> {
+            stolen.complete(exchange.getRequestHeaders().getFirst("Cookie"));
+            exchange.getResponseHeaders().set("Content-Type", "text/html");
+            exchange.sendResponseHeaders(200, -1);
+        });
+        other.start();
+        try (TestCluster cluster = TestCluster.start(1);
+                Console console = Console.on(cluster.node(1)).port(0).start()) {
+            URI link = console.loginLink(Role.ADMIN);
+            browser.open(link);
+            browser.sees("Quorate")
+                    .go(URI.create("http://127.0.0.1:" + other.getAddress().getPort()));
+            Object results =
+                    browser.script("""
+        const post = (more) => fetch(arguments[0], { method: 'POST', credentials: 'include', ...more })
+            .then(() => 'sent', () => 'blocked');
+        return Promise.all([post({ mode: 'no-cors' }), post({ headers: { 'X-Quorate': '1' } })]);
+        """, link.resolve("/api/v1/config/reloads").toString());
+            assertThat(results).isEqualTo(List.of("blocked", "blocked"));
+            assertThat(browser.log()).anyMatch(line -> line.contains("CORS"));
+            assertThat(RawClient.loggedIn(console.loginLink(Role.ADMIN))
+                            .send("GET /operations")
+                            .body())
+                    .isEqualTo("{\"operations\":[]}");
+
+            assertThat(stolen.join()).contains("quorate-" + link.getPort() + "=");
+            assertThat(RawClient.of(link)
+                            .with("Cookie", stolen.join())
+                            .send("GET /cluster")
+                            .status())
+                    .isEqualTo(401);
+        } finally {
+            other.stop(0);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package org.quorate.qa;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.testkit.FileCycles;
+
+/** Where third-party types may appear in the extensions and examples, and who may see whom. */
+class ArchitectureTest {
+    private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
+
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
+            .importPackages("org.quorate.agent", "org.quorate.console", "org.quorate.cli", "org.quorate.examples");
+
+    @ParameterizedTest
+    @CsvSource({"com.fasterxml.., org.quorate.agent.json", "picocli.., org.quorate.cli"})
+    void onePackageKnowsALibrary(String library, String user) {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(user)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(library)
+                .check(CLASSES);
+    }
+
+    /** Except for the simulator {@code vqsim}, which is a tool for developers. */
+    @Test
+    void extensionsAndExamplesUseThePublicApiOnly() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("org.quorate.cli.vqsim..")
+                .and()
+                .doNotHaveSimpleName("VqsimCommand")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "org.quorate.core..",
+                        "org.quorate.knet..",
+                        "org.quorate.quorum..",
+                        "org.quorate.internal..",
+                        "io.netty..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void filesDoNotDependOnEachOtherInCircles() {
+        assertThat(FileCycles.in(CLASSES)).isEmpty();
+    }
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("org.quorate.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void publishedModulesAreInTheBomAndNeedNoTestJarAndNoLoggingBinding() throws IOException {
+        String bom = Files.readString(Project.ROOT.resolve("pom.xml"));
+        List<Path> modules;
+        try (Stream<Path> all = Files.walk(Project.ROOT, 2)) {
+            modules = all.filter(each -> each.getFileName().toString().startsWith("cluster-"))
+                    .filter(each -> Files.exists(each.resolve("pom.xml")))
+                    .toList();
+        }
+        assertThat(modules).hasSizeGreaterThanOrEqualTo(8);
+        for (Path module : modules) {
+            assertThat(bom).contains("<artifactId>" + module.getFileName() + "</artifactId>");
+            assertThat(DEPENDENCY
+                            .matcher(Files.readString(module.resolve("pom.xml")))
+                            .results()
+                            .map(MatchResult::group)
+                            .filter(each -> !each.contains("<scope>test</scope>")))
+                    .as("what users of %s get", module.getFileName())
+                    .noneMatch(each -> each.contains("test-jar"))
+                    .noneMatch(each ->
+                            each.matches("(?s).*(slf4j-simple|logback|log4j).*") && !module.endsWith("cluster-cli"));
+        }
+    }
+}

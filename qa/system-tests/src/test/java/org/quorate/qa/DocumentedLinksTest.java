@@ -1,0 +1,62 @@
+package org.quorate.qa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The links between the pages of the documentation lead to files and headings that exist. */
+class DocumentedLinksTest {
+    private static final Path PROJECT = Project.ROOT;
+    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+
+    @Test
+    void noLinkIsDead() throws IOException {
+        List<String> dead = new ArrayList<>();
+        int found = 0;
+        for (Path page : pages()) {
+            Matcher link = LINK.matcher(Files.readString(page));
+            while (link.find()) {
+                found++;
+                Path target = link.group(1).isEmpty()
+                        ? page
+                        : page.resolveSibling(link.group(1)).normalize();
+                if (!Files.exists(target)
+                        || (link.group(2) != null && !anchors(target).contains(link.group(2))))
+                    dead.add(PROJECT.relativize(page) + ": " + link.group());
+            }
+        }
+        assertThat(dead).isEmpty();
+        assertThat(found).isGreaterThan(50);
+    }
+
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> top = Files.walk(PROJECT, 2); // each module can have a README
+                Stream<Path> docs = Files.walk(PROJECT.resolve("docs"))) {
+            return Stream.concat(top, docs)
+                    .filter(path -> path.toString().endsWith(".md"))
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /** Returns the names that GitHub gives to the headings of a page. */
+    private static List<String> anchors(Path page) throws IOException {
+        return HEADING.matcher(Files.readString(page))
+                .results()
+                .map(heading -> heading.group(1)
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\p{L}\\p{N}_ -]", "")
+                        .replace(' ', '-'))
+                .toList();
+    }
+}

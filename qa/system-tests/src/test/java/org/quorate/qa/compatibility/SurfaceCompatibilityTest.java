@@ -1,0 +1,158 @@
+package org.quorate.qa.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.micrometer.ClusterMetrics;
+import org.quorate.qa.Project;
+import org.quorate.testing.TestCluster;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/**
+ * The commands, flags, JSON fields, events, routes and metrics of every recorded release are still there. Additions
+ * pass. With {@code -Dcompatibility.record=NAME}, they are recorded as those of the release NAME.
+ */
+class SurfaceCompatibilityTest {
+    private static final Path RECORDS = Path.of("src/test/resources/compatibility");
+
+    private static final Map<String, Pattern> NAMES_IN_JSON = Map.of(
+            "JSON field written",
+                    Pattern.compile("(?<!all|commands)\\.put(?:Text|Number|Null|Fraction)?\\(\\s*\"(\\w+)\""),
+            "JSON field read", Pattern.compile("\\b(?:text|number|isTrue|has|objects)\\((?:\\w+, )?\"(\\w+)\""),
+            "event", Pattern.compile("\\b(?:event|line)\\(\\s*\"([a-z-]+)\""));
+
+    private static final Map<String, Pattern> NAMES_IN_ALL_SOURCES = Map.of(
+            "counter", Pattern.compile("\"((?:ring|drop|pack|groups|requests)\\.[a-z.-]*[a-z])\""),
+            "flight recorder event", Pattern.compile("@Name\\(\"([\\w.]+)\""));
+
+    private final Surface seen = new Surface();
+
+    @Test
+    void commandsAndFlagsRemain() throws Exception {
+        describe("quorate", Tour.commandLine(new PrintWriter(Writer.nullWriter())));
+
+        check("commands");
+    }
+
+    private void describe(String name, CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        for (OptionSpec option : spec.options())
+            for (String alias : option.names()) seen.add(name, alias + "(" + form(option) + ")");
+        for (PositionalParamSpec each : spec.positionalParameters())
+            seen.add(name, "#" + each.index() + "(" + form(each) + ")");
+        long required = spec.args().stream().filter(ArgSpec::required).count();
+        for (long most = required; most <= 3; most++) seen.add(name, "requires<=" + most);
+        command.getSubcommands().forEach((word, below) -> describe(name + " " + word, below));
+    }
+
+    private static String form(ArgSpec argument) {
+        return argument.arity() + (argument.isMultiValue() ? ",many" + argument.splitRegex() : "");
+    }
+
+    @Test
+    @Timeout(300)
+    void repliesEventsAndRoutesRemain(@TempDir Path directory) throws Exception {
+        try (Tour tour = new Tour(directory, seen)) {
+            tour.follow(Files.readAllLines(RECORDS.resolve("tour.txt")));
+        }
+
+        check("replies");
+    }
+
+    /** Covers what the tour cannot reach: rare events, optional fields of requests, the arbiter and the benchmarks. */
+    @Test
+    void namesRemainInTheSources() throws IOException {
+        try (Stream<Path> modules = Files.list(Project.ROOT)) {
+            for (Path module : modules.toList()) scan(module);
+        }
+
+        check("names");
+    }
+
+    private void scan(Path directory) throws IOException {
+        String name = directory.getFileName().toString();
+        if (!Files.isDirectory(directory)
+                || name.startsWith(".")
+                || List.of("target", "test").contains(name)) return;
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                if (file.toString().endsWith(".java")) noteNames(Files.readString(file));
+                else scan(file);
+            }
+        }
+    }
+
+    private void noteNames(String source) {
+        note(NAMES_IN_ALL_SOURCES, source);
+        if (source.contains("JsonObject") && !source.contains("package org.quorate.core")) note(NAMES_IN_JSON, source);
+    }
+
+    private void note(Map<String, Pattern> patterns, String source) {
+        patterns.forEach((kind, pattern) ->
+                pattern.matcher(source).results().forEach(found -> seen.add(kind + " " + found.group(1), "present")));
+    }
+
+    @Test
+    void metricsRemain() throws IOException {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        try (TestCluster cluster = TestCluster.start(2)) {
+            new ClusterMetrics(cluster.node(1)).bindTo(registry);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> registry.find("quorate.link.up").meter() != null);
+            for (Meter meter : registry.getMeters()) {
+                Meter.Id id = meter.getId();
+                seen.add(id.getName(), id.getType().name());
+                if (id.getBaseUnit() != null) seen.add(id.getName(), "unit=" + id.getBaseUnit());
+                id.getTags().forEach(tag -> seen.add(id.getName(), "tag=" + tag.getKey()));
+            }
+        }
+
+        check("metrics");
+    }
+
+    @Test
+    void findsRenamedFieldsAndChangedTypesButAcceptsAdditions() {
+        Surface promised = new Surface();
+        promised.addJson("r", "{\"a\":1,\"b\":[{\"c\":true}],\"d\":null,\"e\":\"\",\"f\":2}");
+        seen.addJson("r", "{\"a\":\"1\",\"b\":[{\"C\":true}],\"d\":4,\"e\":null,\"new\":2}");
+
+        assertThat(seen.lacks(promised)).containsExactly("r $ => a:number f:number", "r $.b[] => c:boolean");
+    }
+
+    private void check(String list) throws IOException {
+        Surface promised = new Surface();
+        try (Stream<Path> files = Files.walk(RECORDS)) {
+            for (Path file : files.filter(each -> each.endsWith(list + ".txt")).toList())
+                promised.addLines(Files.readAllLines(file));
+        }
+        assertThat(seen.lacks(promised))
+                .as("released, but gone or changed; keep it beside the new name (docs/compatibility.md)")
+                .isEmpty();
+        String release = System.getProperty("compatibility.record", "");
+        if (release.isEmpty())
+            assertThat(promised.lines()).as("the record of " + list).isNotEmpty();
+        else
+            Files.write(
+                    Files.createDirectories(RECORDS.resolve(release)).resolve(list + ".txt"),
+                    promised.additionsOf(seen).lines());
+    }
+}

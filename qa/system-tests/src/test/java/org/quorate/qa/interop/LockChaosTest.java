@@ -1,0 +1,104 @@
+package org.quorate.qa.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.interop.ClusterLayout;
+import org.quorate.interop.CorosyncCluster;
+import org.quorate.interop.RequiresCorosync;
+import org.quorate.qa.interop.RingChaosPlan.Kind;
+import org.quorate.qa.interop.RingChaosPlan.Step;
+
+/**
+ * Clients on five agents take locks and add to counters while agents are killed, paused, separated and all restarted:
+ * no two leases overlap, tokens grow, and the counters are exact. {@code -Dlockchaos.seed} repeats a plan,
+ * {@code -Dlockchaos.seconds} sets its length. The logs stay in {@code target}.
+ */
+@RequiresCorosync
+@Tag("long")
+class LockChaosTest {
+    private static final int HOSTS = 5;
+    /** The others take a lock over after 4.7 s, about half of {@link RingChaosPlan#LONG_PAUSE}. */
+    private static final ClusterLayout LAYOUT = ClusterLayout.of(HOSTS)
+            .withLinks(1)
+            .withTotem("token: 1000", "token_coefficient: 0")
+            .withDaemons();
+
+    private static final int SECONDS_BETWEEN_RESTARTS = 200;
+
+    private final long seed = Long.getLong("lockchaos.seed", System.nanoTime());
+    private final int seconds = Integer.getInteger("lockchaos.seconds", 60);
+
+    @Test
+    void locksKeepTheirPromisesWhateverHappensToAgentsAndNetworks() throws IOException {
+        String again = "-Dlockchaos.seed=" + seed + " -Dlockchaos.seconds=" + seconds;
+        System.out.println(again);
+        try {
+            run(true, this::causeFaults).assertPromisesKept();
+        } catch (AssertionError e) {
+            throw new AssertionError("repeat with " + again + "\n" + e.getMessage(), e);
+        }
+    }
+
+    @Test
+    void withoutTheTokenCheckAPausedHolderOverwritesItsSuccessors() throws IOException {
+        LockClients clients = run(false, LockChaosTest::pauseUntilAWriteIsLate);
+        assertThat(clients.histories()).anySatisfy(history -> {
+            assertThat(history.lateInFile()).isNotEmpty();
+            assertThat(history.lateInStore()).isNotEmpty();
+        });
+    }
+
+    private static LockClients run(boolean checksTokens, BiConsumer<RingFaults, LockClients> faults)
+            throws IOException {
+        Path logs = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "lockchaos-");
+        try (CorosyncCluster cluster = CorosyncCluster.start(LAYOUT)) {
+            LockClients clients = new LockClients(cluster, logs, checksTokens);
+            try {
+                clients.awaitTurns();
+                faults.accept(new RingFaults(cluster, clients.agents()), clients);
+                clients.finish();
+                return clients;
+            } finally {
+                System.out.println(clients + "\nlogs: " + logs);
+                RingFaults.keepLogs(cluster, "agent.log", logs.getFileName().toString());
+            }
+        }
+    }
+
+    private void causeFaults(RingFaults faults, LockClients clients) {
+        List<Step> restartOfAll = Stream.of(Kind.KILL, Kind.START)
+                .flatMap(kind -> clients.agents().keySet().stream().map(host -> new Step(0, kind, List.of(host))))
+                .toList();
+        for (int done = 0; done < seconds; done += SECONDS_BETWEEN_RESTARTS) {
+            long millis = Math.min(seconds - done, SECONDS_BETWEEN_RESTARTS) * 1000L;
+            List<Step> plan = RingChaosPlan.withUnsteadyNetwork(seed + done, HOSTS, millis);
+            System.out.println("faults: " + RingChaosPlan.summary(plan));
+            faults.follow(plan, () -> {});
+            clients.awaitTurns(); // the restart would hide a client that is stuck
+            faults.follow(restartOfAll, () -> {});
+            clients.awaitTurns();
+        }
+    }
+
+    /** An agent may hold no lock when it is paused, so this can take several attempts. */
+    private static void pauseUntilAWriteIsLate(RingFaults faults, LockClients clients) {
+        for (int attempt = 0; attempt < 4 * HOSTS; attempt++) {
+            List<Integer> host = List.of(1 + attempt % HOSTS);
+            faults.follow(
+                    List.of(new Step(0, Kind.PAUSE, host), new Step(RingChaosPlan.LONG_PAUSE, Kind.GO_ON, host)),
+                    () -> {});
+            clients.awaitTurns();
+            if (clients.histories()
+                    .anyMatch(history -> !history.lateInStore().isEmpty()
+                            && !history.lateInFile().isEmpty())) return;
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package org.quorate.qa.interop;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.Commit;
+import org.quorate.StoreChange;
+import org.quorate.StoreEntry;
+import org.quorate.StoreReplica;
+import org.quorate.StoreSnapshot;
+import org.quorate.StoreStatus;
+import org.quorate.Transaction;
+import org.quorate.UnknownOutcomeException;
+import org.quorate.interop.Await;
+
+/**
+ * An agent with clients that change and read the store, and log what {@link StoreHistory} reads. When the file FINISH
+ * exists, they stop. From then on, the agent writes the content of the store to the file STATE whenever all replicas
+ * are current.
+ *
+ * <p>Arguments: CONF DATADIR LOG FINISH STATE REPLICAS.
+ */
+public final class StoreChaosAgent {
+    private static final int CLIENTS = 4;
+    private static final int ENTRIES = 5;
+    private static final int LONGEST_PAUSE_MILLIS = 50;
+    /** One value in ten is longer than its name. */
+    private static final int LONGEST_VALUE = 50_000;
+
+    private static final Duration SHORT = Duration.ofMillis(300);
+
+    private final ClusterStore store;
+    private final FileOutputStream log;
+    private final Path finish;
+
+    private StoreChaosAgent(ClusterStore store, FileOutputStream log, Path finish) {
+        this.store = store;
+        this.log = log;
+        this.finish = finish;
+    }
+
+    /** Runs until the process is ended. */
+    public static void main(String[] args) throws Exception {
+        TrafficAgent.haltOnUncaughtException();
+        CompletableFuture<ClusterManager> starting = new CompletableFuture<>();
+        Thread serving = TrafficAgent.serve(Path.of(args[0]), Path.of(args[1]), starting);
+        ClusterManager node = starting.join();
+        ClusterStore store = node.store();
+        StoreChaosAgent agent = new StoreChaosAgent(store, new FileOutputStream(args[2], true), Path.of(args[3]));
+        agent.log(""); // a killed process may have written half a line
+        store.watch("", agent::changed);
+        String process = node.self().id() + "." + System.nanoTime();
+        List<Thread> clients = new ArrayList<>();
+        for (int i = 0; i < CLIENTS; i++) {
+            String name = process + "." + i;
+            clients.add(new Thread(() -> agent.run(name), "client-" + i));
+        }
+        clients.forEach(Thread::start);
+        for (Thread client : clients) client.join();
+        while (serving.isAlive()) {
+            String state = agent.state(Integer.parseInt(args[5]));
+            if (!state.isEmpty()) Files.writeString(Path.of(args[4]), state);
+            Await.pass(Duration.ofMillis(100));
+        }
+    }
+
+    private void run(String name) {
+        SplittableRandom random = new SplittableRandom();
+        for (int number = 0; !Files.exists(finish); number++) {
+            ClusterStore patient = random.nextInt(4) == 0 ? store.withTimeout(SHORT) : store;
+            if (random.nextInt(3) == 0) {
+                String unused = read(patient);
+            } else {
+                int padding = random.nextInt(10) == 0 ? random.nextInt(LONGEST_VALUE) : 0;
+                change(patient, name + "." + number, padding, "e" + random.nextInt(ENTRIES), random.nextBoolean());
+            }
+            Await.pass(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MILLIS)));
+        }
+    }
+
+    /** Returns the version and all entries; an empty text if the store cannot be read. */
+    private String read(ClusterStore from) {
+        long begin = System.nanoTime();
+        try {
+            StoreSnapshot latest = from.latest().join();
+            long end = System.nanoTime();
+            String content = latest.version() + " " + text(latest.list("").stream());
+            log("read " + begin + " " + end + " " + content);
+            return content;
+        } catch (CompletionException failure) {
+            log("unread " + begin + " " + ((ClusterException) failure.getCause()).code());
+            return "";
+        }
+    }
+
+    /** Writes a value that no other change has. */
+    private void change(ClusterStore to, String value, int padding, String path, boolean isConditional) {
+        long known = store.get(path).map(StoreEntry::version).orElse(0L);
+        Transaction change = Transaction.begin();
+        if (isConditional) change = known == 0 ? change.ifAbsent(path) : change.ifVersion(path, known);
+        log("write " + value + " " + path + " " + (isConditional ? known : -1) + " " + System.nanoTime());
+        CompletableFuture<Commit> outcome = to.commit(change.put(path, value + " ".repeat(padding)));
+        try {
+            done(value, outcome.join());
+        } catch (CompletionException failure) {
+            failed(value, failure.getCause());
+        }
+    }
+
+    private void done(String value, Commit commit) {
+        log("done " + value + " " + System.nanoTime() + " " + commit.version());
+    }
+
+    private void failed(String value, Throwable failure) {
+        Code code = ((ClusterException) failure).code();
+        if (failure instanceof UnknownOutcomeException unknown)
+            unknown.outcome().whenComplete((commit, later) -> {
+                if (later == null) done(value, commit);
+                else failed(value, later);
+            });
+        else if (code != Code.OUTCOME_UNKNOWN && code != Code.CLOSED) log("failed " + value + " " + code);
+    }
+
+    private void changed(StoreChange change) {
+        String entries = text(change.differences().stream().flatMap(each -> each.after().stream()));
+        log("seen -1 " + System.nanoTime() + " " + change.version() + " " + entries);
+    }
+
+    private static String text(Stream<StoreEntry> entries) {
+        return entries.map(entry -> entry.path() + "=" + entry.version() + ":"
+                        + entry.text().strip())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Writes a line at once, so that it survives the end of the process. */
+    private synchronized void log(String line) {
+        try {
+            log.write((line + " .\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the version and all entries if all replicas have them on disk; otherwise an empty text. */
+    private String state(int replicas) {
+        StoreStatus status = store.status().join();
+        long current = status.replicas().stream()
+                .filter(replica -> replica.isVoter() && replica.state() == StoreReplica.State.CURRENT)
+                .count();
+        return status.isWritable() && current == replicas ? read(store) : "";
+    }
+}

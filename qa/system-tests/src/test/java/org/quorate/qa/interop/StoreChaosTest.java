@@ -1,0 +1,124 @@
+package org.quorate.qa.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.interop.Await;
+import org.quorate.interop.ClusterLayout;
+import org.quorate.interop.CorosyncCluster;
+import org.quorate.interop.RequiresCorosync;
+
+/**
+ * Clients on three agents change and read the store while agents are killed, paused and separated, and disks are full:
+ * no complete change gets lost, no read is outdated, and no change is made twice. At the end all agents are killed and
+ * one disk is lost; then all replicas are equal again. {@code -Dstorechaos.seed} repeats a plan,
+ * {@code -Dstorechaos.seconds} sets its length.
+ */
+@RequiresCorosync
+@Tag("long")
+class StoreChaosTest {
+    private static final int HOSTS = 3;
+    private static final String DISK_SIZE = "64m";
+    private static final Duration TOGETHER = Duration.ofSeconds(90);
+
+    private final long seed = Long.getLong("storechaos.seed", System.nanoTime());
+    private final int seconds = Integer.getInteger("storechaos.seconds", 60);
+    private final Map<Integer, JvmNode> agents = new TreeMap<>();
+
+    @Test
+    void theStoreKeepsItsPromisesWhateverHappensToAgentsNetworksAndDisks() throws IOException {
+        List<RingChaosPlan.Step> plan = RingChaosPlan.withDisks(seed, HOSTS, seconds * 1000L);
+        String again = "-Dstorechaos.seed=" + seed + " -Dstorechaos.seconds=" + seconds;
+        System.out.println(again + "\nfaults: " + RingChaosPlan.summary(plan));
+        ClusterLayout layout = ClusterLayout.of(HOSTS).withTotem("token: 1000").withDaemons();
+        try (CorosyncCluster cluster = CorosyncCluster.start(layout)) {
+            try {
+                run(cluster, plan);
+            } finally {
+                RingFaults.keepLogs(cluster, "history", "storechaos");
+                RingFaults.keepLogs(cluster, "agent.log", "storechaos");
+            }
+        } catch (AssertionError e) {
+            throw new AssertionError("repeat with " + again + "\n" + e.getMessage(), e);
+        }
+    }
+
+    private void run(CorosyncCluster cluster, List<RingChaosPlan.Step> plan) throws IOException {
+        Path finish = cluster.hostFolder(1).resolveSibling("finish");
+        for (int host = 1; host <= HOSTS; host++) {
+            Path folder = cluster.hostFolder(host);
+            String mount = "mkdir data && mount -t tmpfs -o mode=700,size=" + DISK_SIZE + " tmpfs data";
+            cluster.in(host, "sh", "-c", "cd " + folder + " && " + mount).outputOrFail(mount);
+            agents.put(
+                    host,
+                    JvmNode.withProgram(
+                            cluster,
+                            host,
+                            StoreChaosAgent.class,
+                            folder.resolve("history").toString(),
+                            finish.toString(),
+                            folder.resolve("state").toString(),
+                            Integer.toString(HOSTS)));
+        }
+        Await.until(
+                TOGETHER,
+                "all have made a change",
+                () -> cluster.report(40),
+                () -> files(cluster, "history").allMatch(history -> history.contains("\ndone ")));
+        new RingFaults(cluster, agents).follow(plan, () -> {});
+        Files.createFile(finish);
+        try {
+            awaitSameState(cluster);
+            killAllAndLoseADisk(cluster);
+            awaitSameState(cluster);
+        } finally {
+            StoreHistory history = StoreHistory.of(files(cluster, "history").flatMap(String::lines));
+            System.out.println(history);
+            assertThat(history.problems().stream().limit(20)).isEmpty(); // explains why replicas differ
+        }
+    }
+
+    private void killAllAndLoseADisk(CorosyncCluster cluster) throws IOException {
+        for (JvmNode agent : agents.values()) agent.process().signal("KILL");
+        for (JvmNode agent : agents.values()) {
+            int ignored = agent.process().awaitExit(Duration.ofSeconds(20));
+            Files.delete(cluster.hostFolder(agent.host()).resolve("state"));
+        }
+        String loss = "rm " + cluster.hostFolder(1).resolve("data/store.db") + "*";
+        cluster.in(1, "sh", "-c", loss).outputOrFail(loss);
+        agents.values().forEach(JvmNode::restart);
+    }
+
+    /** Waits until the load has ended, and all replicas are current and have the same entries. */
+    private static void awaitSameState(CorosyncCluster cluster) {
+        Duration took = Await.until(TOGETHER, "all replicas are equal", () -> cluster.report(60), () -> {
+            List<String> states = files(cluster, "state").distinct().toList();
+            return states.size() == 1 && !states.get(0).isEmpty();
+        });
+        System.out.println("all replicas are equal after " + took.toMillis() + " ms");
+    }
+
+    /** Returns the content of a file of each host; an empty text if there is none. */
+    private static Stream<String> files(CorosyncCluster cluster, String name) {
+        return IntStream.rangeClosed(1, HOSTS)
+                .mapToObj(host -> cluster.hostFolder(host).resolve(name))
+                .map(file -> {
+                    try {
+                        return Files.exists(file) ? Files.readString(file) : "";
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+    }
+}

@@ -1,0 +1,125 @@
+package org.quorate.qa.manage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.ClusterKey;
+import org.quorate.ClusterManager;
+import org.quorate.Lease;
+import org.quorate.NodeConfig;
+import org.quorate.TotemConfig;
+import org.quorate.spi.ArbiterProvider;
+import org.quorate.testing.TestCluster;
+
+/** The store and the locks of two nodes when the quorum device decides which one continues. */
+class DeviceFailoverTest {
+    private static final Duration LIMIT = Duration.ofSeconds(45);
+
+    private final ArbiterProvider.Server arbiter = ServiceLoader.load(ArbiterProvider.class)
+            .findFirst()
+            .orElseThrow()
+            .start(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    Optional.empty(),
+                    ArbiterProvider.Limits.DEFAULT);
+
+    @AfterEach
+    void closeArbiter() {
+        arbiter.close();
+    }
+
+    @Test
+    void theHealthierNodeKeepsTheStoreAndItsLocks() {
+        try (TestCluster cluster = start("ffsplit", 30_000)) {
+            Lease lease = get(cluster.node(2).locks().acquire("billing"));
+            cluster.partition(1);
+
+            get(cluster.node(2).store().withTimeout(LIMIT).put("a", "alone"));
+            get(lease.verify());
+            assertThat(get(cluster.node(1).store().status()).isWritable()).isFalse();
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(
+                                    cluster.node(1).quorum().explanation().text())
+                            .contains(
+                                    "Not quorate",
+                                    "does not vote for this partition, and this node's heuristics fail"));
+
+            cluster.heal();
+            await().atMost(LIMIT).until(() -> cluster.node(1).store().get("a").isPresent());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aLockOfTheLosingNodeMovesAfterItsLeaseHasEnded() {
+        try (TestCluster cluster = start("ffsplit", 4000)) {
+            Lease lost = get(cluster.node(1).locks().acquire("billing"));
+            cluster.partition(1);
+            Lease taken = get(cluster.node(2).locks().acquire("billing"));
+            assertThat(lost.isValid()).isFalse();
+            assertThat(taken.fencingToken()).isGreaterThan(lost.fencingToken());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void quorumByAnotherAlgorithmDoesNotMakeTheStoreWritable() {
+        try (TestCluster cluster = start("2nodelms", 4000)) {
+            cluster.partition(1);
+            assertThat(cluster.node(2).isQuorate()).isTrue();
+            assertThat(cluster.node(2)
+                            .store()
+                            .withTimeout(Duration.ofSeconds(2))
+                            .put("a", "alone"))
+                    .failsWithin(LIMIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(ClusterException.class);
+        }
+    }
+
+    /** Starts two nodes. Node 1 would win a tie, but its heuristics fail. */
+    private TestCluster start(String algorithm, int timeoutMillis) {
+        ClusterKey key = ClusterKey.generate();
+        ClusterConfig config = ClusterConfig.builder("test")
+                .totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(1), Duration.ZERO))
+                .node(NodeConfig.of(1, "node-1", "127.0.0.1"))
+                .node(NodeConfig.of(2, "node-2", "127.0.0.2"))
+                .quorumOption("device.model", "net")
+                .quorumOption("device.timeout", Integer.toString(timeoutMillis))
+                .quorumOption("device.net.algorithm", algorithm)
+                .quorumOption(
+                        "device.net.host", InetAddress.getLoopbackAddress().getHostAddress())
+                .quorumOption(
+                        "device.net.port",
+                        Integer.toString(arbiter.status().address().getPort()))
+                .build();
+        TestCluster cluster = TestCluster.start(
+                2, (number, builder) -> builder.config(config, key).heuristics(() -> number == 2));
+        try {
+            for (ClusterManager node : cluster.nodes()) {
+                await().atMost(LIMIT).until(() -> node.quorum().presentVotes() == 3);
+                get(node.store().withTimeout(LIMIT).latest()); // the token has gone round since the vote
+            }
+            return cluster;
+        } catch (RuntimeException failure) {
+            cluster.close();
+            throw failure;
+        }
+    }
+
+    private static <T> T get(CompletableFuture<T> future) {
+        return future.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    }
+}
