@@ -39,7 +39,6 @@ class CoreArchitectureTest {
                     Set.of(
                             "join",
                             "reconfig",
-                            "probe",
                             "lease",
                             "store",
                             "runtime",
@@ -48,7 +47,6 @@ class CoreArchitectureTest {
                             "pki",
                             "json",
                             "system")),
-            Map.entry("probe", Set.of("join", "files", "config", "pki", "json", "system")),
             Map.entry("join", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("reconfig", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("lease", Set.of("store", "runtime", "json", "system")),
@@ -81,7 +79,6 @@ class CoreArchitectureTest {
             "system",
             "json",
             "pki",
-            "probe",
             "protocol");
 
     /** Values: they name files and addresses and open nothing. */
@@ -140,7 +137,7 @@ class CoreArchitectureTest {
                 String to = box(target);
                 if (from.equals(to) || MAY_USE.getOrDefault(from, Set.of()).contains(to)) continue;
                 if (target.getName().equals(PROBING_NODE)
-                        && Set.of("probe", "reconfig").contains(from)) continue;
+                        && Set.of("join", "reconfig").contains(from)) continue;
                 wrong.add(from + " -> " + to + ": " + each.getName() + " uses " + target.getName());
             }
         assertThat(wrong).isEmpty();
@@ -149,6 +146,15 @@ class CoreArchitectureTest {
     private static String box(JavaClass type) {
         String inner = type.getPackageName().substring(CORE.length());
         return inner.contains(".") ? inner.substring(0, inner.indexOf('.')) : inner;
+    }
+
+    @Test
+    void theTwoSidesOfAJoinDoNotSeeEachOther() {
+        slices().matching(CORE + "join.(*)")
+                .that(describe("are a side", slice -> Set.of("client", "server").contains(slice.getNamePart(1))))
+                .should()
+                .notDependOnEachOther()
+                .check(CLASSES);
     }
 
     @Test

@@ -1,8 +1,7 @@
 /**
- * Adds nodes to a cluster. {@link org.quorate.core.join.JoinServer} is the join port of a member,
- * {@link org.quorate.core.join.JoinClient} makes the node of a directory a member, and
- * {@link org.quorate.core.join.Admission} is the cluster's part. {@link org.quorate.core.join.RenewClient} updates
- * members that missed a change.
+ * Adds nodes to a cluster. {@code client} makes the node of a directory a member, {@code server} is the join port of a
+ * member, and {@code probe} tests the links between them. Both sides use the messages of {@code wire} and the
+ * credentials of {@code auth}.
  */
 @NullMarked
 package org.quorate.core.join;

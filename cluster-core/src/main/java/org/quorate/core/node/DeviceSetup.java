@@ -15,7 +15,7 @@ import org.quorate.Registration;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.DeviceCertificates;
-import org.quorate.core.join.ArbiterClient;
+import org.quorate.core.join.client.ArbiterClient;
 import org.quorate.core.system.OwnThread;
 
 /** Sets a quorum device up: gets the cluster's certificate, changes the configuration, and waits for the first vote. */

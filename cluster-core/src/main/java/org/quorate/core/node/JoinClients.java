@@ -2,10 +2,10 @@ package org.quorate.core.node;
 
 import java.util.Optional;
 import org.quorate.ClusterConfig;
-import org.quorate.core.join.JoinClient;
-import org.quorate.core.join.JoinListener;
-import org.quorate.core.join.LinkProbe;
-import org.quorate.core.probe.JoinerProbe;
+import org.quorate.core.join.client.JoinClient;
+import org.quorate.core.join.client.JoinListener;
+import org.quorate.core.join.client.LinkProbe;
+import org.quorate.core.join.probe.JoinerProbe;
 import org.quorate.internal.Services;
 import org.quorate.spi.LinkTransport;
 

@@ -18,7 +18,7 @@ import org.quorate.NodeId;
 import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CreateOptions;
-import org.quorate.core.join.JoinOptions;
+import org.quorate.core.join.client.JoinOptions;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.spi.LinkTransport;

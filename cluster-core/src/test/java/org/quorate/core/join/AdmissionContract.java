@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
+import org.quorate.core.join.server.Admission;
+import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.wire.JoinRequest;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.CertificateRequest;

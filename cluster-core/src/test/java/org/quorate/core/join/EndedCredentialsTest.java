@@ -15,10 +15,16 @@ import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.CreateOptions;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.join.FailingDisk.Fault;
-import org.quorate.core.join.JoinFailure.Why;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
+import org.quorate.core.join.client.JoinClient;
+import org.quorate.core.join.client.JoinFailure;
+import org.quorate.core.join.client.JoinFailure.Why;
+import org.quorate.core.join.client.JoinListener;
+import org.quorate.core.join.client.JoinStep;
+import org.quorate.core.join.client.JoinerHost;
+import org.quorate.core.join.server.JoinCounter;
 
 /** What a removed machine knows lets nobody into the cluster again, whichever way it had become a member. */
 class EndedCredentialsTest extends JoinFixture {

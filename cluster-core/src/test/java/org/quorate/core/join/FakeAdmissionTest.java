@@ -3,6 +3,8 @@ package org.quorate.core.join;
 import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.Nested;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.join.server.Admission;
+import org.quorate.core.join.server.CertificateRegistry;
 
 /** The cluster that the tests of joins use decides as a real one does. */
 class FakeAdmissionTest extends JoinFixture {

@@ -19,9 +19,12 @@ import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
-import org.quorate.core.join.JoinFailure.Why;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
+import org.quorate.core.join.client.JoinFailure;
+import org.quorate.core.join.client.JoinFailure.Why;
+import org.quorate.core.join.server.Admission;
+import org.quorate.core.join.server.JoinCounter;
 import org.quorate.core.join.wire.JoinRequest;
 
 /**

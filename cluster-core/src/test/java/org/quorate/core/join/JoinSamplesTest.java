@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.core.config.Problem;
 import org.quorate.core.formats.Samples;
+import org.quorate.core.join.client.JoinRecord;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessageCodec;
 import org.quorate.core.join.wire.JoinRefusal;

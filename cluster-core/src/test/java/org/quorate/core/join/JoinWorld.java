@@ -28,6 +28,18 @@ import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
+import org.quorate.core.join.client.JoinClient;
+import org.quorate.core.join.client.JoinOptions;
+import org.quorate.core.join.client.JoinTimes;
+import org.quorate.core.join.client.JoinerHost;
+import org.quorate.core.join.client.LinkProbe;
+import org.quorate.core.join.server.Admission;
+import org.quorate.core.join.server.CertificateRegistry;
+import org.quorate.core.join.server.JoinCounter;
+import org.quorate.core.join.server.JoinLimits;
+import org.quorate.core.join.server.JoinMember;
+import org.quorate.core.join.server.JoinServer;
+import org.quorate.core.join.server.MemberProbes;
 import org.quorate.core.pki.Fingerprint;
 
 /** A cluster of the node apple, with its join port on loopback, and machines that join it. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.quorate.core.join.server.JoinCounter;
 
 /** Peers that always have something more to say, and never come to an end. */
 class TricklingJoinersTest extends JoinFixture {

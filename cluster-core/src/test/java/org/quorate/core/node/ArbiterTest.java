@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.Arbiter;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.formats.Samples;
-import org.quorate.core.join.ArbiterClient;
+import org.quorate.core.join.client.ArbiterClient;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.pki.ArbiterAuthority;
 import org.quorate.core.pki.CertificateAuthority;

@@ -1,0 +1,338 @@
+package org.quorate.core.join.client;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.quorate.ClusterException;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.config.LinkRoutes;
+import org.quorate.core.config.NodeAddition;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.NodeFiles;
+import org.quorate.core.join.auth.Credential;
+import org.quorate.core.join.client.JoinFailure.Why;
+import org.quorate.core.join.client.JoinJournal.JoinKey;
+import org.quorate.core.join.client.MemberConnection.Target;
+import org.quorate.core.join.wire.JoinMessage;
+import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.MemberAddress;
+import org.quorate.core.join.wire.ProbePlan;
+import org.quorate.core.join.wire.ProbeReport;
+import org.quorate.core.pki.CommonName;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Pem;
+import org.quorate.core.system.SoftwareVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt to join a cluster. Used by one thread. */
+final class JoinAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinAttempt.class);
+
+    /** The maximum difference between the clocks. Certificates and tokens contain times. */
+    static final Duration MOST_SKEW = Duration.ofSeconds(30);
+
+    private static final int LOGINS = 3;
+
+    private final Path directory;
+    private final JoinerHost joiner;
+    private final JoinJournal journal;
+    private final JoinOptions options;
+    private final Credential credential;
+    private final JoinLock lock;
+    private final List<Problem> findings = new ArrayList<>();
+    private final List<ProbeReport> unusable = new ArrayList<>();
+
+    JoinAttempt(
+            Path directory,
+            JoinerHost joiner,
+            JoinJournal journal,
+            JoinOptions options,
+            Credential credential,
+            JoinLock lock) {
+        this.directory = directory;
+        this.joiner = joiner;
+        this.journal = journal;
+        this.options = options;
+        this.credential = credential;
+        this.lock = lock;
+    }
+
+    JoinResult run() throws IOException {
+        joiner.step(JoinStep.CHECKING_HOST, "checking this host");
+        lock.problem()
+                .map(inUse -> Problem.of(Code.NODE_RUNNING, false, String.valueOf(inUse.getMessage())))
+                .ifPresent(findings::add);
+        PreflightCheck own = PreflightCheck.of(directory, options, joiner.host());
+        findings.addAll(own.findings());
+        JoinKey key = journal.key(joiner.random());
+        Optional<MemberConnection> connection = Optional.empty();
+        try {
+            connection = Optional.of(logIn());
+            check(connection.get(), own, key);
+            if (isBlocked()) throw new JoinFailure(findings);
+            return commit(connection.get(), own.nodeName(), key);
+        } catch (JoinFailure failed) {
+            // Also report the problems of this host, whatever the member answers.
+            if (own.findings().stream().noneMatch(Problem::isError)
+                    || !failed.findings().isEmpty()) throw failed;
+            findings.add(Problem.error(Code.OTHER, String.valueOf(failed.getMessage())));
+            throw new JoinFailure(findings);
+        } finally {
+            connection.ifPresent(MemberConnection::close);
+        }
+    }
+
+    private boolean isBlocked() {
+        return findings.stream().anyMatch(Problem::isError);
+    }
+
+    /**
+     * Connects and authenticates. A slow machine can need longer for the proof of a password than a member waits; the
+     * credential keeps the result, so the next connection is fast.
+     */
+    private MemberConnection logIn() {
+        joiner.step(JoinStep.CONNECTING, "connecting to " + options.member() + ", port " + options.port());
+        String pinned = options.fingerprint().isEmpty() ? confirmedFingerprint() : options.fingerprint();
+        for (int attempt = 1; ; attempt++) {
+            MemberConnection connection = open(Target.pinned(options.member(), options.port(), pinned));
+            try {
+                if (attempt == 1) checkClock(connection);
+                authenticate(connection);
+                return connection;
+            } catch (RuntimeException failed) {
+                connection.close();
+                boolean isLost = failed instanceof JoinFailure join && join.why() == Why.UNREACHABLE;
+                if (!isLost || attempt == LOGINS) throw failed;
+            }
+        }
+    }
+
+    private MemberConnection open(Target target) {
+        return MemberConnection.open(
+                target, Optional.empty(), options.clusterName(), joiner.host(), joiner.times(), joiner.random());
+    }
+
+    /** Connects to get the member's certificate, disconnects, and asks whether it is the right one. */
+    private String confirmedFingerprint() {
+        String[] shown = {""};
+        try {
+            open(new Target(options.member(), options.port(), certificate -> {
+                        shown[0] = Fingerprint.of(certificate);
+                        return false;
+                    }))
+                    .close();
+        } catch (JoinFailure refused) {
+            if (shown[0].isEmpty()) throw refused;
+        }
+        if (!options.request().confirmation().test(shown[0]))
+            throw new JoinFailure(
+                    Why.FINGERPRINT_UNCONFIRMED,
+                    "the member at " + options.member() + " shows a certificate with the fingerprint " + shown[0]
+                            + ", which was not confirmed; compare it with the join information of the member (joinInfo, 'quorate join-info')");
+        return shown[0];
+    }
+
+    private void check(MemberConnection connection, PreflightCheck own, JoinKey key) {
+        joiner.step(
+                JoinStep.CHECKING_CLUSTER,
+                "checking the join with " + connection.welcome().node());
+        JoinRequest request = new JoinRequest(
+                own.nodeName(),
+                own.hostName(),
+                key.request(),
+                own.links(),
+                own.address(),
+                options.nodeId(),
+                options.votes(),
+                NodeAddition.API_VERSION,
+                SoftwareVersion.TEXT,
+                options.force());
+        JoinMessage.Checked checked =
+                connection.askForDecision(new JoinMessage.Check(request), JoinMessage.Checked.class);
+        findings.addAll(checked.findings());
+        try {
+            if (!isBlocked()) probe(checked.plan(), own);
+        } finally {
+            checked.plan().ifPresent(plan -> plan.key().close());
+        }
+    }
+
+    private void checkClock(MemberConnection connection) {
+        long behind = connection.welcome().clockMillis() - joiner.clock().millis();
+        if (Math.abs(behind) <= MOST_SKEW.toMillis()) return;
+        findings.add(Problem.of(
+                Code.CLOCK_SKEW,
+                options.force(),
+                "the clock of this host is " + Math.abs(behind) / 1000 + " s "
+                        + (behind > 0 ? "behind" : "ahead of") + " that of "
+                        + connection.welcome().node() + "; at most "
+                        + MOST_SKEW.toSeconds() + " s are allowed, so set it"));
+    }
+
+    private void authenticate(MemberConnection connection) {
+        joiner.step(
+                JoinStep.AUTHENTICATING,
+                "authenticating to " + connection.welcome().node());
+        connection.authenticate(credential, joiner.random());
+    }
+
+    private void probe(Optional<ProbePlan> plan, PreflightCheck own) {
+        if (plan.isEmpty() || joiner.probe().isEmpty()) {
+            findings.add(Problem.warning(
+                    Code.NOT_PROBED,
+                    "the links to the members were not tested, because "
+                            + (plan.isEmpty() ? "the members do not answer probes" : "this node cannot send probes")));
+            return;
+        }
+        joiner.step(JoinStep.PROBING, "testing the links to all members in both directions");
+        try {
+            SortedMap<Integer, String> links = own.links();
+            if (links.isEmpty() && plan.get().ports().size() == 1)
+                links = new TreeMap<>(Map.of(plan.get().ports().firstKey(), own.address()));
+            warnOfRoutes(plan.get(), links);
+            for (ProbeReport report :
+                    joiner.probe().get().probe(plan.get(), links, joiner.times().probe()))
+                if (!report.isGood()) {
+                    unusable.add(report);
+                    findings.add(Problem.of(Code.LINK_UNREACHABLE, options.force(), report.sentence()));
+                }
+        } catch (IOException failed) {
+            findings.add(Problem.of(
+                    Code.LINK_UNREACHABLE,
+                    false,
+                    "cannot test the links (" + failed.getMessage()
+                            + "); stop the process that uses their ports on this host"));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new JoinFailure(Why.INTERRUPTED, "interrupted while testing the links", interrupted);
+        }
+    }
+
+    private void warnOfRoutes(ProbePlan plan, SortedMap<Integer, String> links) {
+        links.forEach((link, address) -> {
+            List<InetAddress> members = plan.members().stream()
+                    .map(member -> member.addresses().getOrDefault(link, ""))
+                    .filter(each -> !each.isEmpty())
+                    .flatMap(each -> joiner.host().resolve(each).stream().limit(1))
+                    .toList();
+            joiner.host().resolve(address).stream()
+                    .findFirst()
+                    .flatMap(own -> LinkRoutes.warning(link, own, members, joiner.host()))
+                    .ifPresent(sentence -> findings.add(Problem.warning(Code.LINK_UNREACHABLE, sentence)));
+        });
+    }
+
+    private JoinResult commit(MemberConnection connection, String node, JoinKey key) throws IOException {
+        lock.lock();
+        JoinResult result;
+        try {
+            result = write(connection, node, key);
+        } catch (IOException failed) {
+            undo(connection);
+            throw JoinFailure.unusable(directory, failed);
+        } catch (RuntimeException refused) {
+            undo(connection);
+            throw refused;
+        }
+        connection.finish(true);
+        try {
+            journal.cleanUp();
+        } catch (IOException failed) {
+            LOG.warn("could not delete files that are no longer needed from {}: {}", directory, failed.toString());
+        }
+        joiner.step(
+                JoinStep.JOINED,
+                "node " + node + " is a member of "
+                        + result.conf().toClusterConfig().clusterName());
+        return result;
+    }
+
+    /** Requests admission and writes what the cluster returns to disk. */
+    private JoinResult write(MemberConnection connection, String node, JoinKey key) throws IOException {
+        if (journal.hasFormerState())
+            joiner.step(JoinStep.BACKING_UP, "moving the files of the former cluster to " + NodeFiles.BACKUP);
+        JoinRecord record = journal.begin(key, options.port(), joiner.clock().instant());
+        joiner.step(JoinStep.COMMITTING, "adding " + node + " to the cluster");
+        JoinMessage.Admitted given =
+                connection.askForDecision(new JoinMessage.Commit(unusable), JoinMessage.Admitted.class);
+        try {
+            JoinResult result = checked(connection, given, node, key);
+            joiner.step(JoinStep.WRITING, "writing configuration, key and certificates");
+            MemberAddress first =
+                    new MemberAddress(connection.welcome().node(), connection.key(), List.of(options.member()));
+            List<MemberAddress> members = Stream.concat(Stream.of(first), given.members().stream())
+                    .limit(JoinMessage.Admitted.MAX_MEMBERS)
+                    .toList();
+            journal.complete(new JoinRecord(record.port(), record.backup(), members), given, key.secret());
+            return result;
+        } finally {
+            given.key().close();
+            given.authorityKey().close();
+        }
+    }
+
+    /** Checks that the data of the member passes {@link NodeDirectory#readWhole}. */
+    private JoinResult checked(MemberConnection connection, JoinMessage.Admitted given, String node, JoinKey key) {
+        byte[] signing = given.authorityKey().copy();
+        try {
+            CorosyncConf conf = CorosyncConf.parse(given.conf(), "the configuration from the member");
+            Optional<NodeId> self = conf.toClusterConfig().nodes().stream()
+                    .filter(each -> each.name().equals(node))
+                    .map(NodeConfig::id)
+                    .findFirst();
+            X509Certificate authority = Pem.certificate(given.authority().getBytes(StandardCharsets.US_ASCII));
+            X509Certificate own = Pem.certificate(given.certificate().getBytes(StandardCharsets.US_ASCII));
+            if (self.isPresent()
+                    && given.key().length() >= CorosyncConf.MIN_KEY_BYTES
+                    && given.key().length() <= CorosyncConf.MAX_KEY_BYTES
+                    && Fingerprint.of(authority).equals(connection.welcome().authority())
+                    && NodeDirectory.isSignedBy(own, authority)
+                    && own.getPublicKey().equals(key.open())
+                    && CommonName.of(own).equals(node)
+                    && NodeDirectory.belong(authority.getPublicKey(), Pem.key(signing))) {
+                List<String> warnings =
+                        new ArrayList<>(findings.stream().map(Problem::message).toList());
+                warnings.addAll(given.warnings());
+                return new JoinResult(conf, self.get(), warnings);
+            }
+        } catch (ClusterException | GeneralSecurityException damaged) {
+            // reported below; the details are of no use here
+        } finally {
+            Arrays.fill(signing, (byte) 0);
+        }
+        throw new JoinFailure(Why.MALFORMED, connection.peer() + " sent invalid data for the new node; discarded it");
+    }
+
+    /** Undoes the join if it is incomplete, and tells the member, which removes the node from the cluster again. */
+    private void undo(MemberConnection connection) {
+        if (!NodeDirectory.at(directory).isJoinPending()) return;
+        joiner.step(JoinStep.UNDOING, "undoing the join");
+        try {
+            journal.undo();
+            connection.finish(false);
+        } catch (IOException failed) {
+            throw new JoinFailure(
+                    Why.DIRECTORY_UNUSABLE,
+                    "the join failed and cannot be undone in " + directory + " now (" + failed
+                            + "); join again, which undoes it first",
+                    failed);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package org.quorate.core.join.client;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.NodeId;
+
+/** A failed join. This host is unchanged. */
+public final class JoinFailure extends ClusterException {
+    private static final long serialVersionUID = 1L;
+
+    private final Why why;
+    private final transient List<org.quorate.core.config.Problem> findings;
+
+    JoinFailure(Why why, String sentence) {
+        super(why.code, sentence);
+        this.why = why;
+        this.findings = List.of();
+    }
+
+    JoinFailure(Why why, String sentence, Throwable cause) {
+        super(why.code, sentence, cause);
+        this.why = why;
+        this.findings = List.of();
+    }
+
+    static JoinFailure unusable(Path directory, IOException cause) {
+        return new JoinFailure(
+                Why.DIRECTORY_UNUSABLE,
+                "cannot use the data directory " + directory + " (" + cause + "); check its permissions and the disk",
+                cause);
+    }
+
+    /** Creates a failure from all problems found. */
+    JoinFailure(List<org.quorate.core.config.Problem> findings) {
+        super(
+                Why.CHECKS_FAILED.code,
+                findings.stream()
+                        .filter(org.quorate.core.config.Problem::isError)
+                        .map(org.quorate.core.config.Problem::message)
+                        .collect(Collectors.joining("; also: ")),
+                findings.stream().map(JoinFailure::shown).toList(),
+                false,
+                null);
+        this.why = Why.CHECKS_FAILED;
+        this.findings = List.copyOf(findings);
+    }
+
+    private static ClusterException.Problem shown(org.quorate.core.config.Problem found) {
+        return new ClusterException.Problem(
+                found.code().general().name(),
+                found.isError(),
+                found.code().isForceable(),
+                found.node() == 0 ? Optional.empty() : Optional.of(NodeId.of(found.node())),
+                found.message());
+    }
+
+    /** Returns why the join failed. */
+    public Why why() {
+        return why;
+    }
+
+    /** Returns everything found, including warnings, for {@link Why#CHECKS_FAILED}; otherwise nothing. */
+    public List<org.quorate.core.config.Problem> findings() {
+        return findings;
+    }
+
+    /** Returns whether {@code force} would help: all problems that prevent the join can be overridden. */
+    public boolean isForceable() {
+        return !findings.isEmpty()
+                && findings.stream()
+                        .filter(org.quorate.core.config.Problem::isError)
+                        .map(org.quorate.core.config.Problem::code)
+                        .allMatch(org.quorate.core.config.Problem.Code::isForceable);
+    }
+
+    /** The kinds of problems. */
+    public enum Why {
+        /** The checks found problems; see {@link JoinFailure#findings}. */
+        CHECKS_FAILED(Code.JOIN_REFUSED),
+        /** The member does not answer, or the connection broke before a decision. */
+        UNREACHABLE(Code.UNREACHABLE),
+        /** The member presented an unexpected certificate. */
+        FINGERPRINT_WRONG(Code.FINGERPRINT_WRONG),
+        /** The member's fingerprint was not confirmed. */
+        FINGERPRINT_UNCONFIRMED(Code.FINGERPRINT_WRONG),
+        /** The password or token was refused. */
+        CREDENTIAL_REFUSED(Code.CREDENTIAL_REFUSED),
+        /** The member does not know the credential or sent an invalid challenge, so it may be an impostor. */
+        MEMBER_NOT_PROVED(Code.FINGERPRINT_WRONG),
+        /** Too many failed attempts. Try again later. */
+        TRY_LATER(Code.QUEUE_FULL),
+        /** The member belongs to another cluster. */
+        WRONG_CLUSTER(Code.WRONG_CLUSTER),
+        /** One side's software is too old. */
+        VERSION(Code.INCOMPATIBLE),
+        /** The member sent an invalid message. */
+        MALFORMED(Code.INCOMPATIBLE),
+        /** The member or the cluster failed. */
+        MEMBER_FAILED(Code.UNREACHABLE),
+        /** The directory of this node cannot be read or written. */
+        DIRECTORY_UNUSABLE(Code.DATA_DIR_UNUSABLE),
+        /** The certificate of this node does not belong to a member, or no longer. */
+        NOT_A_MEMBER(Code.NOT_IN_CLUSTER),
+        /** The thread was interrupted. */
+        INTERRUPTED(Code.CLOSED);
+
+        private final Code code;
+
+        Why(Code code) {
+            this.code = code;
+        }
+    }
+}

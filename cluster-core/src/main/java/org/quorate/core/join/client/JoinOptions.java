@@ -1,0 +1,86 @@
+package org.quorate.core.join.client;
+
+import java.util.Collections;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.quorate.JoinInfo;
+import org.quorate.JoinRequest;
+import org.quorate.core.config.LinkParameter;
+
+/**
+ * Which cluster to join, and as which node. The credential of the request is passed separately.
+ *
+ * @param request the cluster
+ * @param nodeName name of the new node; empty for the host name without its domain
+ * @param links own addresses by link; empty for the address of the host name if the cluster has one link
+ * @param nodeId empty for the lowest free one
+ * @param votes empty for 1
+ */
+public record JoinOptions(
+        JoinRequest request,
+        String nodeName,
+        SortedMap<Integer, LinkParameter> links,
+        OptionalInt nodeId,
+        OptionalInt votes) {
+    /** Copies the map. */
+    public JoinOptions {
+        links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+    }
+
+    /** Joins with the defaults of this host. */
+    public static JoinOptions of(JoinRequest request) {
+        return new JoinOptions(request, "", new TreeMap<>(), OptionalInt.empty(), OptionalInt.empty());
+    }
+
+    /** Returns a copy with another request. */
+    public JoinOptions withRequest(JoinRequest other) {
+        return new JoinOptions(other, nodeName, links, nodeId, votes);
+    }
+
+    /** Returns a copy with another node name. */
+    public JoinOptions withNodeName(String name) {
+        return new JoinOptions(request, name, links, nodeId, votes);
+    }
+
+    /** Returns a copy with an address on one link. */
+    public JoinOptions withLink(int number, LinkParameter link) {
+        TreeMap<Integer, LinkParameter> more = new TreeMap<>(links);
+        more.put(number, link);
+        return new JoinOptions(request, nodeName, more, nodeId, votes);
+    }
+
+    /** Returns a copy with an id and votes. */
+    public JoinOptions withPlace(OptionalInt id, OptionalInt newVotes) {
+        return new JoinOptions(request, nodeName, links, id, newVotes);
+    }
+
+    String member() {
+        return request.address();
+    }
+
+    int port() {
+        return request.port();
+    }
+
+    /** Returns the fingerprint of the member's certificate; empty if unknown. */
+    String fingerprint() {
+        return request.fingerprint().orElse("");
+    }
+
+    boolean force() {
+        return request.isForced();
+    }
+
+    /** Returns the name of the cluster; empty if unknown. */
+    String clusterName() {
+        return request.info().map(JoinInfo::clusterName).orElse("");
+    }
+
+    /** Returns the numbers of the cluster's links; empty if unknown. */
+    SortedSet<Integer> clusterLinks() {
+        return request.info().map(info -> new TreeSet<>(info.links().keySet())).orElseGet(TreeSet::new);
+    }
+}

@@ -1,0 +1,111 @@
+package org.quorate.core.join.client;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.quorate.ClusterException;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.join.client.JoinFailure.Why;
+import org.quorate.core.join.client.MemberConnection.Target;
+import org.quorate.core.join.wire.JoinMessage;
+import org.quorate.core.join.wire.MemberAddress;
+import org.quorate.core.pki.Identity;
+
+/**
+ * Requests the current configuration and key for a node that missed a change, with its certificate. Changes nothing on
+ * disk.
+ */
+public final class RenewClient {
+    private final Path directory;
+    private final LocalHost host;
+    private final JoinTimes times;
+
+    /** Creates a client for the node in {@code directory}. */
+    public RenewClient(Path directory, LocalHost host, JoinTimes times) {
+        this.directory = directory;
+        this.host = host;
+        this.times = times;
+    }
+
+    /**
+     * Asks {@code members} in random order until one answers; a fixed order could spend the time of every attempt on
+     * the same unreachable members. Blocks at most for the total timeout, including name resolution. The caller closes
+     * the answer's key.
+     *
+     * @param members the members with their last known fingerprints; no others are trusted
+     * @param port their join port
+     * @throws JoinFailure with {@link Why#NOT_A_MEMBER} if the node was removed, {@link Why#UNREACHABLE} if no
+     * member answers
+     * @throws ClusterException if the directory has no certificate
+     */
+    public JoinMessage.Current renew(List<MemberAddress> members, int port) {
+        Identity own = NodeDirectory.at(directory).identity();
+        List<MemberAddress> shuffled = new ArrayList<>(members);
+        Collections.shuffle(shuffled);
+        CompletableFuture<JoinMessage.Current> answer = new CompletableFuture<>();
+        Thread requester = new Thread(
+                () -> {
+                    try {
+                        JoinMessage.Current current = ask(own, shuffled, port);
+                        if (!answer.complete(current)) current.key().close();
+                    } catch (RuntimeException failed) {
+                        answer.completeExceptionally(failed);
+                    }
+                },
+                "renewal");
+        requester.setDaemon(true);
+        requester.start();
+        return await(answer);
+    }
+
+    private JoinMessage.Current await(CompletableFuture<JoinMessage.Current> answer) {
+        try {
+            return answer.get(times.total().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof ClusterException clear) throw clear;
+            throw new IllegalStateException(failed.getCause());
+        } catch (InterruptedException | TimeoutException late) {
+            answer.cancel(false); // the thread wipes a late answer
+            if (late instanceof InterruptedException) Thread.currentThread().interrupt();
+            throw new JoinFailure(
+                    Why.UNREACHABLE,
+                    "no member answered within " + times.total().toMillis() + " ms",
+                    late);
+        }
+    }
+
+    /** Returns the first answer. */
+    private JoinMessage.Current ask(Identity own, List<MemberAddress> members, int port) {
+        List<JoinFailure> failures = new ArrayList<>();
+        for (MemberAddress member : members)
+            for (String address : member.addresses()) {
+                Target target = Target.pinned(address, port, member.fingerprint());
+                try (MemberConnection connection =
+                        MemberConnection.open(target, Optional.of(own), "", host, times, new SecureRandom())) {
+                    return connection.askForDecision(new JoinMessage.Renew(), JoinMessage.Current.class);
+                } catch (JoinFailure failed) {
+                    if (failed.why() == Why.NOT_A_MEMBER) throw failed; // a decision of the cluster
+                    failures.add(failed);
+                }
+            }
+        throw failure(failures);
+    }
+
+    private static JoinFailure failure(List<JoinFailure> failures) {
+        return new JoinFailure(
+                Why.UNREACHABLE,
+                failures.isEmpty()
+                        ? "no other member is known to request the configuration and key from"
+                        : "no member sent the configuration and key: "
+                                + failures.stream().map(JoinFailure::getMessage).collect(Collectors.joining("; ")));
+    }
+}

@@ -1,0 +1,188 @@
+package org.quorate.core.join.probe;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterManager;
+import org.quorate.GroupMember;
+import org.quorate.NodeId;
+import org.quorate.Replies;
+import org.quorate.RequestGroup;
+import org.quorate.RequestHandler;
+import org.quorate.core.join.server.MemberProbes;
+import org.quorate.core.join.wire.ProbePlan;
+import org.quorate.core.runtime.ProbingNode;
+import org.quorate.spi.LinkProbes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tests the links between the members and a joining node, on the members' side. When one member is asked to, all
+ * members open a window. They notify each other in a request group, so the cluster's key encrypts the key of the
+ * window. Corosync daemons do not take part. Thread-safe.
+ */
+public final class ClusterProbes implements MemberProbes, RequestHandler, AutoCloseable {
+    /** The name of the request group. */
+    public static final String GROUP = "links";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterProbes.class);
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+    /** Windows that can be closed early. Older ones expire. */
+    private static final int MAX_REMEMBERED = 64;
+
+    private final NodeId self;
+    private final ProbingNode node;
+    private final RequestGroup members;
+    private final SecureRandom random = new SecureRandom();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<String, Long> windows = new LinkedHashMap<>() { // guarded by lock
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+                    return size() > MAX_REMEMBERED;
+                }
+            };
+
+    /**
+     * Joins the request group.
+     *
+     * @param cluster a node, which may not have started yet
+     * @param self the ID of the node
+     * @param node the same node
+     */
+    public ClusterProbes(ClusterManager cluster, NodeId self, ProbingNode node) {
+        this.self = self;
+        this.node = node;
+        this.members = cluster.joinRequestGroup(GROUP, this);
+    }
+
+    /** {@inheritDoc} Waits up to 6 s for the members' replies. Must not be called on the callback executor. */
+    @Override
+    public Window open(ProbePlan plan, SortedMap<Integer, String> joiner, Duration limit) {
+        byte[] token = new byte[ProbeOrder.TOKEN_BYTES];
+        random.nextBytes(token);
+        String name = HexFormat.of().formatHex(token);
+        byte[] key = plan.key().copy();
+        byte[] order = new ProbeOrder.Open(name, key, limit, addresses(plan, joiner)).encode();
+        try {
+            send(order).toCompletableFuture().get(ANSWER_LIMIT.toMillis() * 2, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | ClusterException failure) {
+            LOG.warn(
+                    "node {}: could not ask all members to test the links to a joining node: {}",
+                    self,
+                    failure.toString());
+        } finally {
+            Arrays.fill(key, (byte) 0);
+            Arrays.fill(order, (byte) 0);
+        }
+        return () -> close(name);
+    }
+
+    private CompletionStage<Replies> send(byte[] order) {
+        return members.requestAll(order.clone(), ANSWER_LIMIT).thenApply(replies -> {
+            List<String> errors = replies.failed().stream()
+                    .map(failed -> "node " + failed.member().node() + ": " + failed.message())
+                    .toList();
+            if (!errors.isEmpty() || !replies.timedOut().isEmpty())
+                LOG.warn(
+                        "node {}: not all members test the links to a joining node; errors: {}, no reply: {}",
+                        self,
+                        errors,
+                        replies.timedOut());
+            return replies;
+        });
+    }
+
+    private void close(String token) {
+        try {
+            send(new ProbeOrder.Close(token).encode());
+        } catch (RuntimeException over) { // the windows expire by themselves
+            LOG.debug("node {}: {}", self, over.toString());
+        }
+    }
+
+    private static SortedMap<Integer, InetSocketAddress> addresses(ProbePlan plan, SortedMap<Integer, String> joiner) {
+        TreeMap<Integer, InetSocketAddress> all = new TreeMap<>();
+        joiner.forEach((link, digits) -> {
+            Integer port = plan.ports().get(link);
+            if (port == null) return;
+            try {
+                all.put(link, new InetSocketAddress(InetAddress.getByName(digits), port));
+            } catch (UnknownHostException noAddress) {
+                LOG.debug("{} is not an address", digits);
+            }
+        });
+        return all;
+    }
+
+    @Override
+    public byte[] onRequest(GroupMember requester, byte[] request) throws Exception {
+        ProbeOrder order = ProbeOrder.decode(request);
+        if (order instanceof ProbeOrder.Open open) {
+            open(open);
+            return new byte[0];
+        }
+        Long window = forget(order.token());
+        if (window != null) node.closeProbes(window);
+        return new byte[0];
+    }
+
+    private void open(ProbeOrder.Open order) throws InterruptedException, ExecutionException, TimeoutException {
+        TreeMap<Integer, SortedMap<Integer, InetSocketAddress>> joiner = new TreeMap<>();
+        joiner.put(LinkProbes.NO_NODE, order.joiner());
+        try {
+            LinkProbes.Window window = new LinkProbes.Window(self.value(), order.key(), joiner, order.limit());
+            remember(
+                    order.token(),
+                    node.openProbes(window).toCompletableFuture().get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+        } finally {
+            Arrays.fill(order.key(), (byte) 0);
+        }
+    }
+
+    private void remember(String token, long window) {
+        lock.lock();
+        try {
+            windows.put(token, window);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable Long forget(String token) {
+        lock.lock();
+        try {
+            return windows.remove(token);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the members that take part, as far as this node knows. */
+    List<GroupMember> members() {
+        return members.members();
+    }
+
+    /** Leaves the request group. */
+    @Override
+    public void close() {
+        members.close();
+    }
+}

@@ -1,0 +1,72 @@
+package org.quorate.core.join.server;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Set;
+import org.quorate.ClusterException;
+import org.quorate.core.config.Problem;
+import org.quorate.core.join.wire.JoinRequest;
+
+/** Adds nodes to the cluster. Every method may block and may be called by any thread. */
+public interface Admission {
+    /** Returns the text of the cluster's current corosync.conf. */
+    String conf();
+
+    /** Returns the roster that belongs to {@link #conf}, the text of {@code roster.json}; empty if there is none. */
+    default String roster() {
+        return "";
+    }
+
+    /** Returns the cluster's current key. The caller wipes the array. */
+    byte[] key();
+
+    /** Returns the IDs of listed nodes that are not reachable now. */
+    default Set<Integer> absent() {
+        return Set.of();
+    }
+
+    /**
+     * Returns all problems and warnings of {@code request}. Changes nothing. Another change in progress is not a
+     * problem, because {@link #admit} waits for it.
+     */
+    List<Problem> check(JoinRequest request);
+
+    /**
+     * Makes the node of {@code request} a member with {@code certificate}, in one change of the configuration. Waits up
+     * to 60 s for other changes. A listed node with the same name and public key is an earlier attempt of the same node:
+     * it keeps its ID and gets the new certificate and addresses. If another machine had the name, its key is revoked.
+     *
+     * @throws ClusterException if it is unknown whether the node was added; the joining node can try again
+     */
+    Outcome admit(JoinRequest request, X509Certificate certificate);
+
+    /**
+     * Removes the node whose certificate has this fingerprint, unless it, or a machine that it replaces, has been in the
+     * ring. Does not revoke its key, so that the node can try again with its token.
+     *
+     * @throws ClusterException if it cannot be removed now; an operator can remove it later
+     */
+    void withdraw(String fingerprint);
+
+    /** The result of an admission. */
+    sealed interface Outcome {
+        /**
+         * The node is a member.
+         *
+         * @param conf the text of corosync.conf with the node
+         * @param warnings messages for the new node's operator
+         */
+        record Admitted(String conf, List<String> warnings) implements Outcome {
+            public Admitted {
+                warnings = List.copyOf(warnings);
+            }
+        }
+
+        /** The node was not added, and nothing has changed. */
+        record Refused(List<Problem> findings) implements Outcome {
+            public Refused {
+                findings = List.copyOf(findings);
+            }
+        }
+    }
+}

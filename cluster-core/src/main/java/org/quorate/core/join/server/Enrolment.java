@@ -1,0 +1,205 @@
+package org.quorate.core.join.server;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.NodeConfig;
+import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.config.Problem;
+import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.ProbePlan;
+import org.quorate.core.join.wire.Secret;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CertificateRequest;
+
+/** Checks and admits one authenticated joining node on behalf of a member. Used by one thread. */
+final class Enrolment {
+    private final JoinContext context;
+    private final JoinMember member;
+    private final JoinRequest request;
+    private final PublicKey key;
+    private final Optional<String> token;
+    /** The node that the token allows to replace; empty for none. */
+    private final String replaced;
+
+    private final String joiner;
+
+    /**
+     * @param source the address from which the node connects
+     */
+    Enrolment(JoinContext context, JoinRequest request, PublicKey key, Optional<String> token, InetAddress source) {
+        this.context = context;
+        this.member = context.member();
+        this.token = token;
+        this.replaced = token.map(member.tokens()::subject).orElse("");
+        this.request = request.withForce(mayReplace(request, source));
+        this.key = key;
+        this.joiner = CertificateRequest.joiner(key);
+    }
+
+    /**
+     * A token for a new machine must not cut off a member that is temporarily down. Such a token therefore replaces a
+     * node only from that node's own address, and only with unchanged addresses.
+     */
+    private boolean mayReplace(JoinRequest wanted, InetAddress source) {
+        if (!replaced.isEmpty()) return replaced.equals(wanted.name());
+        return wanted.force() && (token.isEmpty() || hasAddressOf(wanted, source));
+    }
+
+    private boolean hasAddressOf(JoinRequest wanted, InetAddress source) {
+        for (NodeConfig node : nodes()) {
+            if (!node.name().equals(wanted.name())) continue;
+            boolean unchanged = wanted.links().isEmpty()
+                    ? List.copyOf(node.addresses().values()).equals(List.of(wanted.address()))
+                    : node.addresses().equals(wanted.links());
+            return unchanged && node.addresses().values().stream().anyMatch(address -> resolvesTo(address, source));
+        }
+        return false;
+    }
+
+    private static boolean resolvesTo(String nameOrAddress, InetAddress source) {
+        try {
+            return List.of(InetAddress.getAllByName(nameOrAddress)).contains(source);
+        } catch (UnknownHostException unresolved) {
+            return false;
+        }
+    }
+
+    private List<NodeConfig> nodes() {
+        return CorosyncConf.parse(member.admission().conf(), "corosync.conf")
+                .toClusterConfig()
+                .nodes();
+    }
+
+    /**
+     * The result of an admission.
+     *
+     * @param signer the authority that has signed {@code certificate}
+     */
+    record Result(X509Certificate certificate, CertificateAuthority signer, Admission.Outcome outcome) {}
+
+    /** Makes the members answer probes until it is closed. */
+    record Probing(Optional<ProbePlan> plan, MemberProbes.Window window) implements AutoCloseable {
+        static final Probing NONE = new Probing(Optional.empty(), () -> {});
+
+        @Override
+        public void close() {
+            window.close();
+            plan.ifPresent(each -> each.key().close());
+        }
+    }
+
+    /** Returns false if another node has used the token. */
+    boolean isCredentialValid() {
+        return token.isEmpty() || member.tokens().isValidFor(token.get(), joiner);
+    }
+
+    List<Problem> check() {
+        List<Problem> findings = new ArrayList<>();
+        context.signer()
+                .flatMap(signer -> signer.unfit(member.clock().instant()))
+                .ifPresent(why -> findings.add(Problem.of(Problem.Code.CANNOT_SIGN, false, why)));
+        if (context.signer().isEmpty())
+            findings.add(Problem.of(
+                    Problem.Code.CANNOT_SIGN,
+                    false,
+                    context.node()
+                            + " does not have the key of the cluster's authority; join through another node or copy the directory ca"
+                            + " there"));
+        if (!replaced.isEmpty() && !replaced.equals(request.name()))
+            findings.add(Problem.of(
+                    Problem.Code.NAME_INVALID,
+                    false,
+                    "the token is for replacing node " + replaced + ", not for " + request.name()
+                            + "; join with the node name " + replaced + " or with another token"));
+        context.listed(joiner)
+                .filter(name -> !name.equals(request.name()))
+                .ifPresent(name -> findings.add(Problem.of(
+                        Problem.Code.NAME_INVALID,
+                        false,
+                        "an earlier join has listed this machine as node " + name
+                                + "; join with that node name, or remove it first with 'quorate delnode " + name
+                                + "'")));
+        findings.addAll(member.admission().check(request));
+        findings.addAll(absent());
+        return findings;
+    }
+
+    /** Returns one warning for all nodes whose links cannot be tested. */
+    private List<Problem> absent() {
+        Set<Integer> absent = member.admission().absent();
+        if (absent.isEmpty() || member.probes().isEmpty()) return List.of();
+        List<String> names = nodes().stream()
+                .filter(node ->
+                        absent.contains(node.id().value()) && !node.name().equals(request.name()))
+                .map(NodeConfig::name)
+                .toList();
+        if (names.isEmpty()) return List.of();
+        return List.of(Problem.warning(
+                Problem.Code.NOT_PROBED,
+                "the links to " + String.join(", ", names)
+                        + " were not tested, because these nodes are not reachable; test them later"));
+    }
+
+    /** Makes the members answer probes, if possible. */
+    Probing probe() {
+        if (member.probes().isEmpty()) return Probing.NONE;
+        ClusterConfig config =
+                CorosyncConf.parse(member.admission().conf(), "corosync.conf").toClusterConfig();
+        byte[] random = new byte[ProbePlan.KEY_BYTES];
+        member.random().nextBytes(random);
+        TreeMap<Integer, Integer> ports = new TreeMap<>();
+        config.links().forEach((number, link) -> ports.put(number, link.port()));
+        List<ProbePlan.Member> members = new ArrayList<>();
+        Set<Integer> absent = member.admission().absent();
+        for (NodeConfig node : config.nodes())
+            if (!node.name().equals(request.name())
+                    && !absent.contains(node.id().value()))
+                members.add(new ProbePlan.Member(node.name(), node.id().value(), node.addresses()));
+        ProbePlan plan = new ProbePlan(Secret.of(random), ports, members);
+        SortedMap<Integer, String> own = request.links();
+        if (own.isEmpty() && ports.size() == 1 && !request.address().isEmpty())
+            own = new TreeMap<>(Map.of(ports.firstKey(), request.address()));
+        Duration limit = context.limits().sessionTimeout();
+        return new Probing(Optional.of(plan), member.probes().get().open(plan, own, limit));
+    }
+
+    /** Uses up the credential. Returns false if it is no longer valid. */
+    boolean useCredential() {
+        context.deleteCredentialsOfRemoved(); // some minutes may have passed since the authentication
+        return token.isPresent()
+                ? member.tokens().use(token.get(), joiner)
+                : member.password().use(joiner);
+    }
+
+    /**
+     * Signs a certificate and adds the node to the cluster.
+     *
+     * @throws ClusterException if it is unknown whether the node was added
+     */
+    Result admit() {
+        CertificateAuthority signer = context.signer()
+                .orElseThrow(() -> new ClusterException(
+                        Code.REFUSED, context.node() + " no longer has the key of the cluster's authority"));
+        X509Certificate certificate =
+                signer.issue(key, request.name(), member.clock().instant());
+        return new Result(certificate, signer, member.admission().admit(request, certificate));
+    }
+
+    /** Deletes the token of the node, which has joined. */
+    void deleteToken() {
+        token.ifPresent(member.tokens()::delete);
+    }
+}

@@ -1,0 +1,165 @@
+package org.quorate.core.join.server;
+
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.join.auth.LoginThrottle;
+import org.quorate.core.join.auth.ScramAuthenticator;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.CertificateRequest;
+import org.quorate.core.pki.CommonName;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Identity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state that all sessions of a join port share: the member's identity and failed logins. Thread-safe. */
+final class JoinContext {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinContext.class);
+
+    private final JoinMember member;
+    private final JoinLimits limits;
+    private final JoinCounters counters;
+    private final NodeDirectory directory;
+    private final String cluster;
+    private final String node;
+    private final OwnCertificates certificates;
+    private final ScramAuthenticator authenticator;
+    private final LoginThrottle throttle = new LoginThrottle();
+
+    /** Throws a {@link ClusterException} if the directory contains no complete node with a certificate. */
+    JoinContext(JoinMember member, JoinLimits limits, JoinCounters counters) {
+        this.member = member;
+        this.limits = limits;
+        this.counters = counters;
+        this.directory = NodeDirectory.at(member.directory());
+        CorosyncConf conf = directory.readWhole();
+        if (!directory.hasCertificate())
+            throw new ClusterException(
+                    Code.DATA_DIR_UNUSABLE,
+                    "the data directory " + member.directory()
+                            + " has no certificate, so no node can join through this one; create a certificate with"
+                            + " prepare or 'quorate updatecerts'");
+        this.cluster = conf.toClusterConfig().clusterName();
+        this.certificates = new OwnCertificates(member.directory());
+        PrivateKey key = directory.nodeKey();
+        this.node = CommonName.of(identity().certificate());
+        byte[] secret = key.getEncoded();
+        this.authenticator = new ScramAuthenticator(member.password(), member.tokens(), secret, member.random());
+        Arrays.fill(secret, (byte) 0);
+    }
+
+    JoinMember member() {
+        return member;
+    }
+
+    JoinLimits limits() {
+        return limits;
+    }
+
+    String cluster() {
+        return cluster;
+    }
+
+    String node() {
+        return node;
+    }
+
+    X509Certificate authority() {
+        return certificates.authority();
+    }
+
+    Identity identity() {
+        return certificates.identity();
+    }
+
+    ScramAuthenticator authenticator() {
+        return authenticator;
+    }
+
+    void count(JoinCounter counter) {
+        counters.add(counter);
+    }
+
+    /** Returns the authority that signs certificates; empty if this member cannot sign. */
+    Optional<CertificateAuthority> signer() {
+        return directory.authorityKey().map(key -> new CertificateAuthority(authority(), key, member.random()));
+    }
+
+    /** Returns 0 if a login may begin, otherwise the time to wait in nanoseconds. */
+    long beginAttempt(String source, boolean password) {
+        synchronized (throttle) {
+            return throttle.begin(source, password, System.nanoTime());
+        }
+    }
+
+    void attemptSucceeded(String source, boolean password) {
+        synchronized (throttle) {
+            throttle.succeeded(source, password);
+        }
+    }
+
+    /**
+     * Invalidates the credentials that removed nodes know: their tokens, and the password if one of them has used it.
+     */
+    void deleteCredentialsOfRemoved() {
+        Set<String> removed =
+                member.registry().revoked().stream().map(JoinContext::joiner).collect(Collectors.toSet());
+        member.tokens().deleteUsedBy(removed);
+        if (member.password().deleteIfUsedBy(removed))
+            LOG.warn("deleted the join password, because a removed node knows it; set a new one");
+    }
+
+    /** Returns the name of the listed node that has the key of {@code joiner}; empty if there is none. */
+    Optional<String> listed(String joiner) {
+        return member.registry().keys().entrySet().stream()
+                .filter(each -> joiner(each.getValue()).equals(joiner))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Converts the fingerprint of a key to the form of {@link CertificateRequest#joiner}. */
+    private static String joiner(String fingerprint) {
+        return fingerprint.replace(":", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns whether {@code certificate} may belong to a member: the cluster's authority signed it. */
+    boolean couldBeMember(X509Certificate certificate) {
+        return NodeDirectory.isSignedBy(certificate, authority());
+    }
+
+    /**
+     * Returns whether {@code certificate} belongs to a member. Compares keys, because the certificate may have been
+     * renewed.
+     */
+    boolean isMember(X509Certificate certificate) {
+        return member.registry().keys().values().stream().anyMatch(key -> Fingerprint.matches(key, certificate));
+    }
+
+    /**
+     * Returns whether the cluster knows that the node with {@code certificate}, which is not a member, was removed: its
+     * key was revoked, or no node of this name is listed. A listed node may have a new key that the cluster does not
+     * know yet.
+     */
+    boolean isRemoved(X509Certificate certificate) {
+        if (!member.registry().isCurrent()) return false;
+        if (member.registry().revoked().stream().anyMatch(each -> Fingerprint.matches(each, certificate))) return true;
+        String name = CommonName.of(certificate);
+        return CorosyncConf.parse(member.admission().conf(), "corosync.conf").toClusterConfig().nodes().stream()
+                .noneMatch(node -> node.name().equals(name));
+    }
+
+    /** Returns whether a peer expects another cluster. */
+    boolean isOtherCluster(String wanted) {
+        return !wanted.isEmpty() && !wanted.equals(cluster);
+    }
+}

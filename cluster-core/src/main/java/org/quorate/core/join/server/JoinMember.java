@@ -1,0 +1,36 @@
+package org.quorate.core.join.server;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Optional;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.files.Disk;
+import org.quorate.core.join.auth.PasswordFile;
+import org.quorate.core.join.auth.TokenFile;
+
+/**
+ * The resources of a {@link JoinServer}.
+ *
+ * @param directory the data directory of the member
+ * @param host the host of the member
+ * @param admission the cluster
+ * @param registry the certificates of the members
+ * @param probes makes the members answer probes; empty if that is not possible
+ * @param password the member's join password
+ * @param tokens the member's tokens
+ * @param disk the disk of the directory
+ * @param clock the time sent to joining nodes
+ * @param random creates nonces, keys and serial numbers
+ */
+public record JoinMember(
+        Path directory,
+        LocalHost host,
+        Admission admission,
+        CertificateRegistry registry,
+        Optional<MemberProbes> probes,
+        PasswordFile password,
+        TokenFile tokens,
+        Disk disk,
+        Clock clock,
+        SecureRandom random) {}

@@ -1,0 +1,81 @@
+package org.quorate.core.join.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.ClusterException;
+import org.quorate.core.files.CertificateUpdate;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.pki.Identity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The certificates that a member presents and signs with. Reads the files again after {@link CertificateUpdate} has
+ * replaced them, while the node runs. Each call reads the attributes of two files. Thread-safe.
+ */
+final class OwnCertificates {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnCertificates.class);
+
+    private final Path path;
+    private final NodeDirectory directory;
+    private volatile Read last;
+
+    /** The certificates, and the file attributes that reveal a change. */
+    private record Read(List<Object> files, Identity identity, X509Certificate authority) {}
+
+    /** Reads the files. Throws a {@link ClusterException} if one is damaged. */
+    OwnCertificates(Path path) {
+        this.path = path;
+        this.directory = NodeDirectory.at(path);
+        this.last = read(files());
+    }
+
+    private Read read(List<Object> files) {
+        return new Read(files, directory.identity(), directory.authority());
+    }
+
+    /** Returns the node's certificate and key. */
+    Identity identity() {
+        return current().identity();
+    }
+
+    /** Returns the authority's certificate. */
+    X509Certificate authority() {
+        return current().authority();
+    }
+
+    /** Keeps the former certificates while files are missing or damaged. */
+    private Read current() {
+        Read known = last;
+        List<Object> files = files();
+        if (files.equals(known.files())) return known;
+        try {
+            known = read(files);
+            LOG.info("using the new certificates in {}", path);
+        } catch (ClusterException damaged) {
+            LOG.warn("still using the former certificates: {}", damaged.getMessage());
+            known = new Read(files, known.identity(), known.authority());
+        }
+        last = known;
+        return known;
+    }
+
+    private List<Object> files() {
+        List<Object> all = new ArrayList<>();
+        for (Path each : directory.certificateFiles()) {
+            try {
+                BasicFileAttributes file = Files.readAttributes(each, BasicFileAttributes.class);
+                all.add(file.lastModifiedTime());
+                all.add(String.valueOf(file.fileKey()));
+            } catch (IOException missing) {
+                all.add(each);
+            }
+        }
+        return all;
+    }
+}

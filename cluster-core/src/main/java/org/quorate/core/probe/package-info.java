@@ -1,5 +1,0 @@
-/** Tests the links between a joining node and the members before it joins. See docs/internals/probes.md. */
-@NullMarked
-package org.quorate.core.probe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.quorate.core.join.probe;
+
+import org.jspecify.annotations.NullMarked;
