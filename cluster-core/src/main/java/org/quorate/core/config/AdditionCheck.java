@@ -21,7 +21,7 @@ final class AdditionCheck {
     private final ConfValues totem;
     private final List<ConfSection> nodes;
     private final AddressBook book;
-    private final List<Problem> findings = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
 
     private AdditionCheck(ConfSection file, AddressBook book) {
         this.totem = ConfValues.ofTop(NAME, file, "totem");
@@ -30,10 +30,10 @@ final class AdditionCheck {
     }
 
     /** Returns the problems of {@code file}. */
-    static List<Problem> findings(ConfSection file, AddressBook book) {
+    static List<Problem> problems(ConfSection file, AddressBook book) {
         AdditionCheck check = new AdditionCheck(file, book);
         check.run();
-        return check.findings;
+        return check.problems;
     }
 
     /** Returns the addresses of a node section by link. */
@@ -110,11 +110,11 @@ final class AdditionCheck {
     }
 
     private void found(Code code, String message) {
-        findings.add(Problem.error(code, message));
+        problems.add(Problem.error(code, message));
     }
 
     private void warn(Code code, String message) {
-        findings.add(Problem.warning(code, message));
+        problems.add(Problem.warning(code, message));
     }
 
     private static int numberOf(ConfSection section) {

@@ -13,7 +13,7 @@ import org.quorate.core.config.Problem.Code;
 /** A configuration during an edit, with the problems found. Not thread-safe. */
 final class ConfBuilder {
     private final AddressBook book;
-    private final List<Problem> findings = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
     private ConfSection file;
 
     ConfBuilder(ConfSection file, AddressBook book) {
@@ -34,19 +34,19 @@ final class ConfBuilder {
     }
 
     void found(Code code, String message) {
-        findings.add(Problem.error(code, message));
+        problems.add(Problem.error(code, message));
     }
 
     void warn(Code code, String message) {
-        findings.add(Problem.warning(code, message));
+        problems.add(Problem.warning(code, message));
     }
 
-    List<Problem> findings() {
-        return findings;
+    List<Problem> problems() {
+        return problems;
     }
 
     boolean isBlocked() {
-        return findings.stream().anyMatch(Problem::isError);
+        return problems.stream().anyMatch(Problem::isError);
     }
 
     List<ConfSection> nodes() {

@@ -143,7 +143,7 @@ final class ConfCheck {
         return "it is ignored";
     }
 
-    private void warn(int line, String sentence) {
-        if (warnings.size() < MAX_WARNINGS) warnings.add(sourceName + ":" + line + ": " + sentence);
+    private void warn(int line, String message) {
+        if (warnings.size() < MAX_WARNINGS) warnings.add(sourceName + ":" + line + ": " + message);
     }
 }

@@ -53,12 +53,12 @@ public final class ConfEditor {
             ConfVersion.raised(base.tree());
         } catch (ClusterException wrong) {
             draft.found(Code.BASE_INVALID, "the current configuration is invalid: " + wrong.getMessage());
-            return new EditedConf(null, 0, draft.findings());
+            return new EditedConf(null, 0, draft.problems());
         }
         if (edit instanceof ConfEdit.AddNode add) addNode(add);
         else apply(edit);
         new DeviceEdits(draft).check(edit);
-        if (draft.isBlocked()) return new EditedConf(null, 0, draft.findings());
+        if (draft.isBlocked()) return new EditedConf(null, 0, draft.problems());
         boolean isMoreThanText = edit instanceof ConfEdit.RotateKey || edit instanceof ConfEdit.AddNode;
         if (!isMoreThanText && isAsBefore())
             draft.found(Code.NOTHING_CHANGES, "nothing would change: the configuration already has these values");
@@ -94,7 +94,7 @@ public final class ConfEditor {
 
     private void addNode(ConfEdit.AddNode edit) {
         NodeAddition.Outcome outcome = NodeAddition.of(draft.file(), edit.request(), retiredIds, resolver);
-        draft.findings().addAll(outcome.findings());
+        draft.problems().addAll(outcome.problems());
         // NodeAddition has raised the version; here it is raised at the end, as for every edit
         if (outcome.file() != null) draft.replaceFile(withVersionOf(base.tree(), outcome.file()));
     }
@@ -215,19 +215,19 @@ public final class ConfEditor {
     }
 
     private EditedConf checked() {
-        if (draft.isBlocked()) return new EditedConf(null, 0, draft.findings());
+        if (draft.isBlocked()) return new EditedConf(null, 0, draft.problems());
         try {
             String text = ConfWriter.text(ConfVersion.raised(draft.file()));
             CorosyncConf result = CorosyncConf.parse(text, NAME);
             long version = result.toClusterConfig().configVersion();
-            for (Problem each : AdditionCheck.findings(result.tree(), draft.book()))
+            for (Problem each : AdditionCheck.problems(result.tree(), draft.book()))
                 if (each.isError()) draft.found(Code.RESULT_INVALID, NAME + ": " + each.message());
             return draft.isBlocked()
-                    ? new EditedConf(null, 0, draft.findings())
-                    : new EditedConf(text, version, draft.findings());
+                    ? new EditedConf(null, 0, draft.problems())
+                    : new EditedConf(text, version, draft.problems());
         } catch (ClusterException wrong) {
             draft.found(Code.RESULT_INVALID, String.valueOf(wrong.getMessage()));
-            return new EditedConf(null, 0, draft.findings());
+            return new EditedConf(null, 0, draft.problems());
         }
     }
 
@@ -240,7 +240,7 @@ public final class ConfEditor {
                 draft.found(
                         Code.VERSION_NOT_NEXT,
                         "the text has config_version " + version + "; set it to the next one, " + next);
-            for (Problem each : AdditionCheck.findings(result.tree(), draft.book()))
+            for (Problem each : AdditionCheck.problems(result.tree(), draft.book()))
                 if (each.isError()) draft.found(Code.RESULT_INVALID, NAME + ": " + each.message());
             boolean containsKey = result.tree().sections("totem").stream()
                     .flatMap(s -> s.keys().stream())
@@ -250,11 +250,11 @@ public final class ConfEditor {
                 draft.found(
                         Code.RESULT_INVALID, "the text contains the key, which other users could read; use a key file");
             return draft.isBlocked()
-                    ? new EditedConf(null, 0, draft.findings())
-                    : new EditedConf(whole.text(), version, draft.findings());
+                    ? new EditedConf(null, 0, draft.problems())
+                    : new EditedConf(whole.text(), version, draft.problems());
         } catch (ClusterException wrong) {
             draft.found(Code.RESULT_INVALID, String.valueOf(wrong.getMessage()));
-            return new EditedConf(null, 0, draft.findings());
+            return new EditedConf(null, 0, draft.problems());
         }
     }
 }

@@ -75,9 +75,9 @@ final class ConfValues {
     }
 
     /** Creates an exception for the line {@code where}; 0 for the whole source. */
-    ClusterException refused(int where, String sentence) {
+    ClusterException refused(int where, String message) {
         return new ClusterException(
-                Code.CONFIGURATION_INVALID, sourceName + (where == 0 ? "" : ":" + where) + ": " + sentence);
+                Code.CONFIGURATION_INVALID, sourceName + (where == 0 ? "" : ":" + where) + ": " + message);
     }
 
     /** Creates a value. Adds the line to the message if the value refuses its arguments. */

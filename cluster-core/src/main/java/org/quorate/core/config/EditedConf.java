@@ -11,17 +11,17 @@ import org.quorate.ClusterException.Code;
  *
  * @param text the new corosync.conf; null if a problem prevents it
  * @param version its {@code config_version}; 0 if a problem prevents it
- * @param findings all problems
+ * @param problems all problems
  */
-public record EditedConf(@Nullable String text, long version, List<Problem> findings) {
+public record EditedConf(@Nullable String text, long version, List<Problem> problems) {
     public EditedConf {
-        findings = List.copyOf(findings);
+        problems = List.copyOf(problems);
     }
 
     /** Returns the messages of all warnings. */
     public List<String> warnings() {
-        return findings.stream()
-                .filter(finding -> !finding.isError())
+        return problems.stream()
+                .filter(problem -> !problem.isError())
                 .map(Problem::message)
                 .toList();
     }
@@ -34,7 +34,7 @@ public record EditedConf(@Nullable String text, long version, List<Problem> find
         if (text != null) return text;
         throw new ClusterException(
                 Code.REFUSED,
-                findings.stream()
+                problems.stream()
                         .filter(Problem::isError)
                         .map(Problem::message)
                         .collect(Collectors.joining("; also: ")));

@@ -79,7 +79,7 @@ public record InitialConf(
                                 List.of())));
     }
 
-    private static void check(boolean good, String sentence) {
-        if (!good) throw new ClusterException(Code.CONFIGURATION_INVALID, sentence);
+    private static void check(boolean good, String message) {
+        if (!good) throw new ClusterException(Code.CONFIGURATION_INVALID, message);
     }
 }

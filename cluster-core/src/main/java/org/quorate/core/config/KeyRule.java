@@ -322,8 +322,8 @@ record KeyRule(String allowed, Predicate<String> accepts, String remark, Set<Str
         return new KeyRule(words, accepts, remark, silent);
     }
 
-    private KeyRule remark(String sentence, String... silentValues) {
-        return new KeyRule(allowed, accepts, sentence, Set.of(silentValues));
+    private KeyRule remark(String message, String... silentValues) {
+        return new KeyRule(allowed, accepts, message, Set.of(silentValues));
     }
 
     private static boolean isNumber(String text, long least, long most) {

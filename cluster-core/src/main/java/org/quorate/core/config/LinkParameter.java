@@ -78,7 +78,7 @@ public record LinkParameter(String address, int priority, int port) {
         return Integer.parseInt(value);
     }
 
-    private static ClusterException refused(String sentence) {
-        return new ClusterException(Code.CONFIGURATION_INVALID, sentence);
+    private static ClusterException refused(String message) {
+        return new ClusterException(Code.CONFIGURATION_INVALID, message);
     }
 }

@@ -42,11 +42,11 @@ public enum NameRule {
     }
 
     /** Describes the problem and the valid names. */
-    public String sentence(Problem problem, String name) {
-        return problemSentence(problem, name) + (this == NODE ? "; choose another node name" : "");
+    public String message(Problem problem, String name) {
+        return describe(problem, name) + (this == NODE ? "; choose another node name" : "");
     }
 
-    private String problemSentence(Problem problem, String name) {
+    private String describe(Problem problem, String name) {
         String what = "the name of a " + word + " ";
         String shown = "\"" + (name.length() > 80 ? name.substring(0, 80) + "..." : name) + "\" ";
         return switch (problem) {
@@ -67,7 +67,7 @@ public enum NameRule {
      */
     public String checked(String name) {
         problemOf(name).ifPresent(problem -> {
-            throw new ClusterException(Code.NAME_INVALID, sentence(problem, name));
+            throw new ClusterException(Code.NAME_INVALID, message(problem, name));
         });
         return name;
     }

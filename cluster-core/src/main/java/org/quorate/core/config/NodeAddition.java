@@ -39,7 +39,7 @@ public final class NodeAddition {
     private final Request request;
     private final Set<Integer> retiredIds;
     private final AddressBook book;
-    private final List<Problem> findings = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
 
     private NodeAddition(ConfSection file, Request request, Set<Integer> retiredIds, AddressBook book) {
         this.file = file;
@@ -86,15 +86,15 @@ public final class NodeAddition {
      * The result.
      *
      * @param file the new configuration; null if a problem prevents it
-     * @param findings all problems
+     * @param problems all problems
      */
-    public record Outcome(@Nullable ConfSection file, List<Problem> findings) {
+    public record Outcome(@Nullable ConfSection file, List<Problem> problems) {
         /** Returns the new configuration. Throws a {@link ClusterException} with every problem if there is none. */
         public ConfSection fileOrRefusal() {
             if (file != null) return file;
             throw new ClusterException(
                     ClusterException.Code.JOIN_REFUSED,
-                    findings.stream()
+                    problems.stream()
                             .filter(Problem::isError)
                             .map(Problem::message)
                             .collect(Collectors.joining("; also: ")));
@@ -120,10 +120,10 @@ public final class NodeAddition {
     }
 
     private Outcome outcome() {
-        findings.addAll(AdditionCheck.findings(file, book));
+        problems.addAll(AdditionCheck.problems(file, book));
         NameRule.NODE
                 .problemOf(request.name)
-                .ifPresent(problem -> found(Code.NAME_INVALID, NameRule.NODE.sentence(problem, request.name)));
+                .ifPresent(problem -> found(Code.NAME_INVALID, NameRule.NODE.message(problem, request.name)));
         if (request.apiVersion < API_VERSION - 1)
             found(
                     Code.NODE_TOO_OLD,
@@ -139,8 +139,8 @@ public final class NodeAddition {
         listed.ifPresent(node -> checkEqual(node, id, votes));
         if (listed.isEmpty() && nodes.size() >= ClusterConfig.MAX_NODES)
             found(Code.CLUSTER_FULL, "the cluster already has the maximum of " + nodes.size() + " nodes");
-        boolean blocked = findings.stream().anyMatch(Problem::isError);
-        return new Outcome(blocked ? null : changed(listed, id, votes, addresses), List.copyOf(findings));
+        boolean blocked = problems.stream().anyMatch(Problem::isError);
+        return new Outcome(blocked ? null : changed(listed, id, votes, addresses), List.copyOf(problems));
     }
 
     /** Returns the addresses by link, after checking them against the links of the cluster. */
@@ -265,7 +265,7 @@ public final class NodeAddition {
     }
 
     private void found(Code code, String message) {
-        findings.add(Problem.error(code, message));
+        problems.add(Problem.error(code, message));
     }
 
     private static boolean hasName(ConfSection node, String name) {

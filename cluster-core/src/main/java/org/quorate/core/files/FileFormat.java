@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /** Refuses the files of newer releases, before they are misread, taken for damaged, or replaced. */
 public final class FileFormat {
@@ -27,7 +27,7 @@ public final class FileFormat {
     }
 
     /** Throws a {@link ClusterException} if the content of {@code file} has a newer format. */
-    public static void check(Path file, JsonObject content) throws Malformed {
+    public static void check(Path file, StrictJson content) throws Malformed {
         if (content.format() > JSON) throw newer(file, content.format(), JSON);
     }
 
@@ -39,7 +39,7 @@ public final class FileFormat {
         for (String name : names) {
             byte[] text = readIfPossible(directory, name);
             try {
-                if (text.length > 0) check(directory.resolve(name), JsonObject.parse(text, MAX_BYTES));
+                if (text.length > 0) check(directory.resolve(name), StrictJson.parse(text, MAX_BYTES));
             } catch (Malformed damaged) {
                 // not a matter of versions
             } finally {

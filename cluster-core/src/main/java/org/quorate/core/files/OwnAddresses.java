@@ -83,7 +83,7 @@ public record OwnAddresses(String nodeName, SortedMap<Integer, LinkParameter> li
         String name = nodeName(given, host);
         Optional<NameRule.Problem> problem =
                 given.isEmpty() ? NameRule.problemOfHostName(name) : NameRule.NODE.problemOf(name);
-        return problem.map(each -> NameRule.NODE.sentence(each, name));
+        return problem.map(each -> NameRule.NODE.message(each, name));
     }
 
     /** All loopback addresses belong to this host, although its interface lists only one. */

@@ -22,8 +22,8 @@ import org.quorate.ServiceStatus;
 import org.quorate.ServiceStatus.Service;
 import org.quorate.ServiceStatus.State;
 import org.quorate.StoreEntry;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.spi.EventLoop;
 import org.slf4j.Logger;
@@ -135,12 +135,12 @@ final class ServiceNotes {
     }
 
     static byte[] encode(List<ServiceNote> notes) {
-        return new JsonObject()
+        return new StrictJson()
                 .with("format", FORMAT)
                 .withObjects(
                         "notes",
                         notes.stream()
-                                .map(note -> new JsonObject()
+                                .map(note -> new StrictJson()
                                         .with("service", note.service())
                                         .with("token", note.token())
                                         .with("state", note.state().name())
@@ -153,7 +153,7 @@ final class ServiceNotes {
     static List<ServiceNote> decode(byte[] value) {
         try {
             List<ServiceNote> notes = new ArrayList<>();
-            for (JsonObject each : JsonObject.parse(value).upToFormat(FORMAT).objects("notes", MAX_SHARED))
+            for (StrictJson each : StrictJson.parse(value).upToFormat(FORMAT).objects("notes", MAX_SHARED))
                 notes.add(new ServiceNote(
                         each.string("service", MAX_NAME_CHARS),
                         each.number("token", 0, Long.MAX_VALUE),

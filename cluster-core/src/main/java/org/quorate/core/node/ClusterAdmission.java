@@ -29,7 +29,7 @@ import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.JoinerKey;
 import org.quorate.core.join.server.RequestedAddition;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Pem;
 import org.quorate.core.reconfig.ChangeFiles;
 import org.quorate.core.reconfig.ChangeService;
@@ -103,22 +103,22 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     }
 
     @Override
-    public List<Problem> check(JoinRequest request) {
-        List<Problem> findings = new ArrayList<>();
+    public List<Problem> check(Applicant request) {
+        List<Problem> problems = new ArrayList<>();
         if (!isCurrent())
-            findings.add(
+            problems.add(
                     Problem.error(
                             Code.NO_QUORUM,
                             "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
                                     + " 'quorate status' and 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'"));
-        if (request.force()) online(request.name()).ifPresent(findings::add);
-        findings.addAll(RequestedAddition.of(
+        if (request.force()) online(request.name()).ifPresent(problems::add);
+        problems.addAll(RequestedAddition.of(
                         CorosyncConf.parse(conf(), "corosync.conf").tree(),
                         again(request),
                         changes.roster().retiredIds(),
                         host::resolve)
-                .findings());
-        return findings;
+                .problems());
+        return problems;
     }
 
     /** Returns a problem if the node to be replaced is online. */
@@ -136,7 +136,7 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     }
 
     /** A node that is listed already and has the same key is making another attempt, which replaces the first. */
-    private JoinRequest again(JoinRequest request) {
+    private Applicant again(Applicant request) {
         return changes.roster().nodes().values().stream()
                         .anyMatch(each -> each.name().equals(request.name()) && JoinerKey.isIn(each.pem(), request))
                 ? request.again()
@@ -144,7 +144,7 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     }
 
     @Override
-    public Outcome admit(JoinRequest request, X509Certificate certificate) {
+    public Outcome admit(Applicant request, X509Certificate certificate) {
         try {
             List<String> warnings = Futures.await(
                             changes.admit(RequestedAddition.addition(again(request)), Pem.string(certificate), OPTIONS),
@@ -158,10 +158,10 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     }
 
     private static List<Problem> problems(ChangeException refused) {
-        List<Problem> findings = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (ClusterException.Problem each : refused.problems())
-            findings.add(problem(each.node().map(NodeId::value).orElse(0), Kind.valueOf(each.code()), each.message()));
-        return findings;
+            problems.add(problem(each.node().map(NodeId::value).orElse(0), Kind.valueOf(each.code()), each.message()));
+        return problems;
     }
 
     @Override

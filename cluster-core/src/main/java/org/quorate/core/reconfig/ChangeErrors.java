@@ -21,27 +21,24 @@ final class ChangeErrors {
     private ChangeErrors() {}
 
     /**
-     * Returns an exception with all objections.
+     * Returns an exception with all problems.
      *
      * @param text the corosync.conf that the change would have produced. The exception only contains it if a node does
      *     not take part in changes, because then an administrator has to copy it there
      */
-    static ChangeException of(List<Objection> objections, String text) {
+    static ChangeException of(List<Objection> problems, String text) {
         String message =
-                objections.stream()
-                        .map(Objection::message)
-                        .collect(Collectors.toCollection(LinkedHashSet::new))
-                        .stream()
+                problems.stream().map(Objection::message).collect(Collectors.toCollection(LinkedHashSet::new)).stream()
                         .collect(Collectors.joining("; also: "));
-        boolean passing = objections.stream().allMatch(each -> PASSING.contains(each.kind()));
-        boolean byHand = objections.stream().anyMatch(each -> each.kind() == Kind.NOT_TAKING_PART);
-        return new ChangeException(message, problems(objections), passing, byHand ? text : "");
+        boolean passing = problems.stream().allMatch(each -> PASSING.contains(each.kind()));
+        boolean byHand = problems.stream().anyMatch(each -> each.kind() == Kind.NOT_TAKING_PART);
+        return new ChangeException(message, problems(problems), passing, byHand ? text : "");
     }
 
-    /** Returns the objections as the application sees them. */
-    static List<ClusterException.Problem> problems(List<Objection> objections) {
+    /** Returns the problems as the application sees them. */
+    static List<ClusterException.Problem> problems(List<Objection> problems) {
         List<ClusterException.Problem> all = new ArrayList<>();
-        for (Objection each : objections)
+        for (Objection each : problems)
             all.add(new ClusterException.Problem(
                     each.kind().name(),
                     true,

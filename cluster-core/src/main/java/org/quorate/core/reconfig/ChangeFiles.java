@@ -26,8 +26,8 @@ import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 import org.slf4j.Logger;
@@ -240,7 +240,7 @@ public final class ChangeFiles {
     /** Refuses a roster of other nodes with which this node could not start again. */
     private static void checkFormat(String roster) {
         try {
-            long format = JsonObject.parse(roster.getBytes(StandardCharsets.UTF_8), Roster.MAX_BYTES)
+            long format = StrictJson.parse(roster.getBytes(StandardCharsets.UTF_8), Roster.MAX_BYTES)
                     .format();
             if (format > FileFormat.JSON)
                 throw new ClusterException(

@@ -53,7 +53,7 @@ final class ChangePlan {
      * @param node that the edit removes, or that has arrived
      * @param device the certificates for a new quorum device
      */
-    record Wish(
+    record ChangeIntent(
             Optional<ConfEdit> edit,
             Purpose purpose,
             String certificate,
@@ -61,30 +61,31 @@ final class ChangePlan {
             OptionalInt node,
             Optional<DeviceCertificates> device) {
         /** Publishes this node's certificate. */
-        static final Wish CERTIFICATE = new Wish(Optional.empty(), Purpose.CHANGE, "", 0, OptionalInt.empty());
+        static final ChangeIntent CERTIFICATE =
+                new ChangeIntent(Optional.empty(), Purpose.CHANGE, "", 0, OptionalInt.empty());
 
-        Wish(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node) {
+        ChangeIntent(Optional<ConfEdit> edit, Purpose purpose, String certificate, int votes, OptionalInt node) {
             this(edit, purpose, certificate, votes, node, Optional.empty());
         }
 
-        static Wish of(ConfEdit edit) {
-            return new Wish(Optional.of(edit), Purpose.CHANGE, "", 0, OptionalInt.empty());
+        static ChangeIntent of(ConfEdit edit) {
+            return new ChangeIntent(Optional.of(edit), Purpose.CHANGE, "", 0, OptionalInt.empty());
         }
 
-        static Wish remove(int node, Purpose purpose) {
+        static ChangeIntent remove(int node, Purpose purpose) {
             ConfEdit edit = new ConfEdit.RemoveNode(Integer.toString(node));
-            return new Wish(Optional.of(edit), purpose, "", 0, OptionalInt.of(node));
+            return new ChangeIntent(Optional.of(edit), purpose, "", 0, OptionalInt.of(node));
         }
 
         /** Gives a node its votes when it is in the ring for the first time. */
-        static Wish arrival(int node, int votes, boolean hasVotes) {
+        static ChangeIntent arrival(int node, int votes, boolean hasVotes) {
             ConfEdit edit = new ConfEdit.Votes(Integer.toString(node), votes);
-            return new Wish(
+            return new ChangeIntent(
                     hasVotes ? Optional.empty() : Optional.of(edit), Purpose.ARRIVAL, "", votes, OptionalInt.of(node));
         }
 
-        Wish with(Optional<DeviceCertificates> certificates) {
-            return new Wish(edit, purpose, certificate, votes, node, certificates);
+        ChangeIntent with(Optional<DeviceCertificates> certificates) {
+            return new ChangeIntent(edit, purpose, certificate, votes, node, certificates);
         }
 
         /** Whether a quorum device is added or removed. */
@@ -111,7 +112,7 @@ final class ChangePlan {
      * @param what a phrase: "adding link 2"
      * @param text the new corosync.conf; empty if the edit is impossible
      * @param version of the text
-     * @param next the new configuration; empty if there are objections
+     * @param next the new configuration; empty if there are problems
      * @param needsReload whether corosync.conf or the key change
      * @param hasNewKey whether the key is replaced
      * @param removed the node that is removed; 0 for none
@@ -127,9 +128,9 @@ final class ChangePlan {
             boolean hasNewKey,
             int removed,
             int watchedLink,
-            List<Objection> objections,
+            List<Objection> problems,
             List<String> warnings,
-            Optional<Wish> undo) {}
+            Optional<ChangeIntent> undo) {}
 
     private final ChangeFiles files;
     private final Stored stored;
@@ -139,7 +140,7 @@ final class ChangePlan {
     private final LocalHost host;
     private final SecureRandom random;
     private final List<String> warnings = new ArrayList<>();
-    private final List<Objection> objections = new ArrayList<>();
+    private final List<Objection> problems = new ArrayList<>();
 
     ChangePlan(Stored stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
         this.files = files;
@@ -151,26 +152,26 @@ final class ChangePlan {
         this.random = random;
     }
 
-    /** Plans {@code wish}. Keeps the key in {@code present} if it is still the one that the nodes use. */
-    Planned make(Wish wish, Optional<CommittedConfig> present) {
-        if (wish.edit().isEmpty()) return ofRoster(wish, present);
+    /** Plans {@code intent}. Keeps the key in {@code present} if it is still the one that the nodes use. */
+    Planned make(ChangeIntent intent, Optional<CommittedConfig> present) {
+        if (intent.edit().isEmpty()) return ofRoster(intent, present);
         if (stored.conf().inlineKey().isPresent())
             object(
                     Kind.EDIT_REFUSED,
                     "corosync.conf contains the key, which everybody could read in the store; move it to a key file on"
                             + " every node first");
-        ConfEdit edit = wish.edit().get();
+        ConfEdit edit = intent.edit().get();
         EditedConf edited = ConfEditor.edit(stored.conf(), edit, stored.roster().retiredIds(), host::resolve);
         warnings.addAll(edited.warnings());
-        for (Problem each : edited.findings()) if (each.isError()) object(Kind.EDIT_REFUSED, each.message());
+        for (Problem each : edited.problems()) if (each.isError()) object(Kind.EDIT_REFUSED, each.message());
         String text = edited.text();
-        if (text == null) return planned(wish, "", before, Optional.empty(), false, 0);
+        if (text == null) return planned(intent, "", before, Optional.empty(), false, 0);
         CorosyncConf fresh = CorosyncConf.parse(text, "the new configuration");
         ClusterConfig after = fresh.toClusterConfig();
         if (DeviceChecks.misplaced(before, host).isEmpty())
             DeviceChecks.misplaced(after, host).ifPresent(warnings::add);
         int removed = removed(after);
-        Roster roster = roster(after, text, removed, wish);
+        Roster roster = roster(after, text, removed, intent);
         boolean mayHaveKey = removed != 0 || idOf(before, edit) != 0; // a machine that is not a member afterwards
         boolean rotates = edit instanceof ConfEdit.RotateKey || (mayHaveKey && fresh.needsKey());
         Optional<SealedKey> newKey =
@@ -178,24 +179,24 @@ final class ChangePlan {
         CommittedConfig next =
                 new CommittedConfig(0, Optional.empty(), text, text(roster), newKey.or(() -> key(present)));
         return planned(
-                wish,
+                intent,
                 text,
                 after,
-                objections.isEmpty() ? Optional.of(next) : Optional.empty(),
+                problems.isEmpty() ? Optional.of(next) : Optional.empty(),
                 newKey.isPresent(),
                 removed);
     }
 
     private Planned planned(
-            Wish wish,
+            ChangeIntent intent,
             String text,
             ClusterConfig after,
             Optional<CommittedConfig> next,
             boolean hasNewKey,
             int removed) {
-        ConfEdit edit = wish.edit().orElseThrow();
+        ConfEdit edit = intent.edit().orElseThrow();
         return new Planned(
-                what(wish),
+                what(intent),
                 text,
                 after.configVersion(),
                 next,
@@ -203,22 +204,24 @@ final class ChangePlan {
                 hasNewKey,
                 removed,
                 watchedLink(edit),
-                List.copyOf(objections),
+                List.copyOf(problems),
                 List.copyOf(warnings),
                 next.flatMap(made -> undo(edit)));
     }
 
-    private Planned ofRoster(Wish wish, Optional<CommittedConfig> present) {
-        boolean isArrival = wish.purpose() == Purpose.ARRIVAL;
+    private Planned ofRoster(ChangeIntent intent, Optional<CommittedConfig> present) {
+        boolean isArrival = intent.purpose() == Purpose.ARRIVAL;
         Roster changed = isArrival
-                ? stored.roster().arrived(wish.node().orElseThrow())
+                ? stored.roster().arrived(intent.node().orElseThrow())
                 : ownCertificate
                         .map(pem -> stored.roster().with(self, Roster.Entry.of(nameOf(before, self), pem)))
                         .orElse(stored.roster());
         CommittedConfig next = new CommittedConfig(
                 0, Optional.empty(), stored.text(), text(changed.next(before, stored.text())), key(present));
         return new Planned(
-                isArrival ? "admitting node " + wish.node().orElseThrow() : "renewing the certificate of node " + self,
+                isArrival
+                        ? "admitting node " + intent.node().orElseThrow()
+                        : "renewing the certificate of node " + self,
                 stored.text(),
                 stored.version(),
                 Optional.of(next),
@@ -241,11 +244,11 @@ final class ChangePlan {
                 .filter(key -> key.id().equals(stored.keyId()));
     }
 
-    private static String what(Wish wish) {
-        return switch (wish.purpose()) {
+    private static String what(ChangeIntent intent) {
+        return switch (intent.purpose()) {
             case LEAVE -> "leaving the cluster";
             case WITHDRAW -> "undoing a join that was not completed";
-            default -> wish.edit().orElseThrow().phrase();
+            default -> intent.edit().orElseThrow().phrase();
         };
     }
 
@@ -269,25 +272,25 @@ final class ChangePlan {
         return 0;
     }
 
-    private Roster roster(ClusterConfig after, String text, int removed, Wish wish) {
+    private Roster roster(ClusterConfig after, String text, int removed, ChangeIntent intent) {
         Roster roster = stored.roster();
-        if (wish.purpose() == Purpose.WITHDRAW) roster = roster.forgetting(removed);
+        if (intent.purpose() == Purpose.WITHDRAW) roster = roster.forgetting(removed);
         else if (removed != 0)
             roster = roster.without(removed)
                     .revoking(ChangeFiles.key(roster.nodes().get(removed)));
         if (ownCertificate.isPresent() && removed != self && !roster.nodes().containsKey(self))
             roster = roster.with(self, Roster.Entry.of(nameOf(after, self), ownCertificate.get()));
-        ConfEdit edit = wish.edit().orElseThrow();
+        ConfEdit edit = intent.edit().orElseThrow();
         if (edit instanceof ConfEdit.Votes votes) roster = roster.arrived(idOf(after, votes.node()));
-        if (wish.purpose() == Purpose.ADMIT) roster = admitted(roster, after, wish);
-        return withDevice(roster.next(after, text), after, wish);
+        if (intent.purpose() == Purpose.ADMIT) roster = admitted(roster, after, intent);
+        return withDevice(roster.next(after, text), after, intent);
     }
 
     /** Seals the key for the quorum device for the nodes of {@code roster}, so that new nodes can read it, too. */
-    private Roster withDevice(Roster roster, ClusterConfig after, Wish wish) {
+    private Roster withDevice(Roster roster, ClusterConfig after, ChangeIntent intent) {
         if (!DeviceChecks.hasDevice(after)) return roster.withDevice(Optional.empty());
         Optional<DeviceCertificates> device =
-                wish.changesDevice() ? wish.device() : roster.device().flatMap(files::device);
+                intent.changesDevice() ? intent.device() : roster.device().flatMap(files::device);
         if (device.isEmpty()) return roster;
         if (roster.nodes().isEmpty()) {
             object(
@@ -297,7 +300,7 @@ final class ChangePlan {
             return roster;
         }
         List<String> without = withoutCertificate(after, roster);
-        if (wish.changesDevice() && !without.isEmpty())
+        if (intent.changesDevice() && !without.isEmpty())
             warnings.add("the key for the quorum device does not reach " + String.join(", ", without)
                     + ", which have no certificate that the cluster knows; set it up there by hand");
         if (!roster.revoked().equals(stored.roster().revoked()))
@@ -322,12 +325,12 @@ final class ChangePlan {
     }
 
     /** A machine that replaces a node has its votes at once; the former machine is no member any more. */
-    private Roster admitted(Roster roster, ClusterConfig after, Wish wish) {
-        int added = idOf(after, wish.edit().orElseThrow());
+    private Roster admitted(Roster roster, ClusterConfig after, ChangeIntent intent) {
+        int added = idOf(after, intent.edit().orElseThrow());
         Roster.Entry former = roster.nodes().get(added);
-        Roster.Entry fresh = Roster.Entry.of(nameOf(after, added), wish.certificate());
+        Roster.Entry fresh = Roster.Entry.of(nameOf(after, added), intent.certificate());
         if (before.node(NodeId.of(added)).isEmpty())
-            return roster.with(added, fresh.withPendingVotes(OptionalInt.of(wish.votes())));
+            return roster.with(added, fresh.withPendingVotes(OptionalInt.of(intent.votes())));
         if (former == null) return roster.with(added, fresh);
         boolean isSameMachine = ChangeFiles.key(former).equals(ChangeFiles.key(fresh));
         return (isSameMachine ? roster : roster.revoking(ChangeFiles.key(former)))
@@ -354,18 +357,18 @@ final class ChangePlan {
     private boolean mayRotate(ClusterConfig after, Roster roster, ConfEdit edit) {
         List<String> without = withoutCertificate(after, roster);
         if (without.isEmpty()) return true;
-        String sentence = "the key cannot be given to " + String.join(", ", without)
+        String message = "the key cannot be given to " + String.join(", ", without)
                 + " safely, which have no certificate that the cluster knows";
         if (edit instanceof ConfEdit.RotateKey)
-            object(Kind.NO_CERTIFICATE, sentence + "; replace the key file on every node by hand and reload");
+            object(Kind.NO_CERTIFICATE, message + "; replace the key file on every node by hand and reload");
         else
-            warnings.add("the key was not replaced: " + sentence
+            warnings.add("the key was not replaced: " + message
                     + "; whoever has the old one can still listen, so replace the key files by hand");
         return false;
     }
 
     private void object(Kind kind, String message) {
-        objections.add(new Objection(self, kind, message));
+        problems.add(new Objection(self, kind, message));
     }
 
     private static int watchedLink(ConfEdit edit) {
@@ -374,7 +377,7 @@ final class ChangePlan {
         return -1;
     }
 
-    private Optional<Wish> undo(ConfEdit edit) {
+    private Optional<ChangeIntent> undo(ConfEdit edit) {
         if (edit instanceof ConfEdit.AddLink add) return Optional.of(undoing(new ConfEdit.RemoveLink(add.link())));
         if (!(edit instanceof ConfEdit.ChangeLink change)) return Optional.empty();
         TreeMap<String, String> former = new TreeMap<>();
@@ -387,7 +390,7 @@ final class ChangePlan {
         return Optional.of(undoing(new ConfEdit.ChangeLink(change.link(), former)));
     }
 
-    private static Wish undoing(ConfEdit edit) {
-        return new Wish(Optional.of(edit), Purpose.UNDO, "", 0, OptionalInt.empty());
+    private static ChangeIntent undoing(ConfEdit edit) {
+        return new ChangeIntent(Optional.of(edit), Purpose.UNDO, "", 0, OptionalInt.empty());
     }
 }

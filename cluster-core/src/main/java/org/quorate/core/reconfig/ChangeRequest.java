@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.RequestGroup;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 import org.quorate.core.reconfig.Objection.Kind;
 
@@ -21,7 +21,7 @@ sealed interface ChangeRequest {
     byte[] encode();
 
     /**
-     * Whether the member can use a new configuration. The reply is a {@link Findings}.
+     * Whether the member can use a new configuration. The reply is a {@link CheckResult}.
      *
      * @param base {@link ChangeFiles.Stored#digest} of the configuration that is changed
      * @param text the new corosync.conf
@@ -32,7 +32,7 @@ sealed interface ChangeRequest {
             implements ChangeRequest {
         @Override
         public byte[] encode() {
-            JsonObject json = kind("check").with("base", base).with("text", text);
+            StrictJson json = kind("check").with("base", base).with("text", text);
             sealedKey.ifPresent(key -> json.with("key_id", key.id()).with("key", key.envelope()));
             probing.ifPresent(it -> json.with("probing", it.json()));
             return json.text();
@@ -75,13 +75,13 @@ sealed interface ChangeRequest {
         }
     }
 
-    private static JsonObject kind(String kind) {
-        return new JsonObject().with("kind", kind);
+    private static StrictJson kind(String kind) {
+        return new StrictJson().with("kind", kind);
     }
 
     /** Reads a request. Throws {@link Malformed} if it is unknown or damaged. */
     static ChangeRequest decode(byte[] request) throws Malformed {
-        JsonObject in = JsonObject.parse(request, RequestGroup.MAX_BYTES).upToFormat(FORMAT);
+        StrictJson in = StrictJson.parse(request, RequestGroup.MAX_BYTES).upToFormat(FORMAT);
         String kind = in.string("kind", 32);
         return switch (kind) {
             case "check" ->
@@ -94,11 +94,11 @@ sealed interface ChangeRequest {
         };
     }
 
-    private static int millis(JsonObject in) throws Malformed {
+    private static int millis(StrictJson in) throws Malformed {
         return (int) in.number("millis", 1, Integer.MAX_VALUE);
     }
 
-    private static Optional<SealedKey> key(JsonObject in) throws Malformed {
+    private static Optional<SealedKey> key(StrictJson in) throws Malformed {
         return in.has("key")
                 ? Optional.of(new SealedKey(in.string("key_id", 64), in.string("key", MAX_TEXT)))
                 : Optional.empty();
@@ -107,25 +107,25 @@ sealed interface ChangeRequest {
     /**
      * The reply to {@link Check}.
      *
-     * @param objections why the member cannot use the configuration
+     * @param problems why the member cannot use the configuration
      * @param probed what it has found on new links; empty if it cannot probe links
      * @param concerns about the new timeouts; an older release sends none, and ignores them
      */
-    record Findings(List<Objection> objections, Optional<List<ProbedLink>> probed, List<Concern> concerns) {
-        private static final int MAX_OBJECTIONS = 64;
+    record CheckResult(List<Objection> problems, Optional<List<ProbedLink>> probed, List<Concern> concerns) {
+        private static final int MAX_PROBLEMS = 64;
         private static final int MAX_PROBED = 8 * 1024;
 
-        Findings(List<Objection> objections, Optional<List<ProbedLink>> probed) {
-            this(objections, probed, List.of());
+        CheckResult(List<Objection> problems, Optional<List<ProbedLink>> probed) {
+            this(problems, probed, List.of());
         }
 
         byte[] encode() {
-            JsonObject json = new JsonObject()
+            StrictJson json = new StrictJson()
                     .withObjects(
                             "objections",
-                            objections.stream()
-                                    .limit(MAX_OBJECTIONS)
-                                    .map(each -> new JsonObject()
+                            problems.stream()
+                                    .limit(MAX_PROBLEMS)
+                                    .map(each -> new StrictJson()
                                             .with("node", each.node())
                                             .with("kind", each.kind().name())
                                             .with("message", each.message()))
@@ -134,7 +134,7 @@ sealed interface ChangeRequest {
                 json.withObjects(
                         "concerns",
                         concerns.stream()
-                                .map(each -> new JsonObject()
+                                .map(each -> new StrictJson()
                                         .with("message", each.message())
                                         .with("severe", each.isSevere()))
                                 .toList());
@@ -142,7 +142,7 @@ sealed interface ChangeRequest {
                     "probed",
                     all.stream()
                             .limit(MAX_PROBED)
-                            .map(each -> new JsonObject()
+                            .map(each -> new StrictJson()
                                     .with("link", each.link())
                                     .with("peer", each.peer())
                                     .with("forward", each.forward())
@@ -152,32 +152,32 @@ sealed interface ChangeRequest {
             return json.text();
         }
 
-        static Findings decode(byte[] reply) throws Malformed {
-            JsonObject in = JsonObject.parse(reply, RequestGroup.MAX_BYTES, 8 * MAX_PROBED)
+        static CheckResult decode(byte[] reply) throws Malformed {
+            StrictJson in = StrictJson.parse(reply, RequestGroup.MAX_BYTES, 8 * MAX_PROBED)
                     .upToFormat(FORMAT);
-            List<Objection> objections = new ArrayList<>();
-            for (JsonObject each : in.objects("objections", MAX_OBJECTIONS))
-                objections.add(new Objection(
+            List<Objection> problems = new ArrayList<>();
+            for (StrictJson each : in.objects("objections", MAX_PROBLEMS))
+                problems.add(new Objection(
                         (int) each.number("node", 0, 65_535),
                         kind(each.string("kind", 64)),
                         each.string("message", Objection.MAX_CHARS)));
             List<Concern> concerns = new ArrayList<>();
             if (in.has("concerns"))
-                for (JsonObject each : in.objects("concerns", MAX_OBJECTIONS))
+                for (StrictJson each : in.objects("concerns", MAX_PROBLEMS))
                     concerns.add(new Concern(each.string("message", Objection.MAX_CHARS), each.isTrue("severe")));
-            if (!in.has("probed")) return new Findings(objections, Optional.empty(), concerns);
+            if (!in.has("probed")) return new CheckResult(problems, Optional.empty(), concerns);
             List<ProbedLink> probed = new ArrayList<>();
-            for (JsonObject each : in.objects("probed", MAX_PROBED))
+            for (StrictJson each : in.objects("probed", MAX_PROBED))
                 probed.add(new ProbedLink(
                         (int) each.number("link", 0, 7),
                         (int) each.number("peer", 1, 65_535),
                         each.isTrue("forward"),
                         each.isTrue("back"),
                         (int) each.number("bytes", 0, 65_535)));
-            return new Findings(objections, Optional.of(probed), concerns);
+            return new CheckResult(problems, Optional.of(probed), concerns);
         }
 
-        /** An objection that only a newer release knows is an objection all the same. */
+        /** A problem that only a newer release knows is a problem all the same. */
         private static Kind kind(String name) {
             for (Kind each : Kind.values()) if (each.name().equals(name)) return each;
             return Kind.INVALID_HERE;

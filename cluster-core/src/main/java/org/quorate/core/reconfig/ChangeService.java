@@ -37,8 +37,8 @@ import org.quorate.core.config.NodeAddition;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
 import org.quorate.core.pki.KeyEnvelope;
+import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Purpose;
-import org.quorate.core.reconfig.ChangePlan.Wish;
 import org.quorate.core.reconfig.Objection.Kind;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.core.system.OwnThread;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Changes the configuration of the cluster that a started node is in, and takes part in the changes of others. Futures
- * complete on a thread of this service; they fail with a {@link org.quorate.ChangeException} that has the objections of
+ * complete on a thread of this service; they fail with a {@link org.quorate.ChangeException} that has the problems of
  * all members. Thread-safe. Close it before the node.
  */
 public final class ChangeService implements AutoCloseable {
@@ -194,7 +194,7 @@ public final class ChangeService implements AutoCloseable {
         Integer votes = files.roster().pendingVotes().get(node);
         Optional<NodeConfig> listed = find(Integer.toString(node));
         if (votes == null || listed.isEmpty()) return false;
-        Wish arrival = Wish.arrival(node, votes, listed.get().votes() == votes);
+        ChangeIntent arrival = ChangeIntent.arrival(node, votes, listed.get().votes() == votes);
         ChangeReport unused = new ConfigChange(context, arrival, options).run();
         LOG.info("node {} is a member now, with {} votes", node, votes);
         return true;
@@ -202,8 +202,8 @@ public final class ChangeService implements AutoCloseable {
 
     // changes
 
-    private CompletableFuture<ChangeReport> make(Wish wish, ChangeOptions options) {
-        return submit(options, rest -> new ConfigChange(context, wish, rest).run());
+    private CompletableFuture<ChangeReport> make(ChangeIntent intent, ChangeOptions options) {
+        return submit(options, rest -> new ConfigChange(context, intent, rest).run());
     }
 
     /** Runs a task after all earlier ones, with the rest of the timeout. */
@@ -240,7 +240,7 @@ public final class ChangeService implements AutoCloseable {
     /** Makes a change on all nodes. A link that does not come up on all members is taken back by a second change. */
     public CompletableFuture<ChangeReport> change(ConfEdit edit, ChangeOptions options) {
         if (edit instanceof ConfEdit.RemoveNode remove) return removeNode(remove.node(), options);
-        return make(Wish.of(edit), options);
+        return make(ChangeIntent.of(edit), options);
     }
 
     /**
@@ -250,11 +250,11 @@ public final class ChangeService implements AutoCloseable {
      */
     public CompletableFuture<ChangeReport> addDevice(
             ConfEdit.AddDevice edit, Supplier<Optional<DeviceCertificates>> certificates, ChangeOptions options) {
-        Wish wish = Wish.of(edit);
-        if (options.isDryRun()) return make(wish, options);
+        ChangeIntent intent = ChangeIntent.of(edit);
+        if (options.isDryRun()) return make(intent, options);
         return submit(options, rest -> {
-            new ConfigChange(context, wish, rest.onProgress(step -> {})).rehearse();
-            return new ConfigChange(context, wish.with(certificates.get()), rest).run();
+            new ConfigChange(context, intent, rest.onProgress(step -> {})).rehearse();
+            return new ConfigChange(context, intent.with(certificates.get()), rest).run();
         });
     }
 
@@ -269,13 +269,13 @@ public final class ChangeService implements AutoCloseable {
                         Kind.NODE_ONLINE,
                         "node " + request.name() + " is online, so no other machine can replace it; stop it first");
             boolean hasNoVotesYet = listed.isEmpty() && canHaveNoVotes();
-            Wish wish = new Wish(
+            ChangeIntent intent = new ChangeIntent(
                     Optional.of(new ConfEdit.AddNode(hasNoVotesYet ? request.withVotes(0) : request)),
                     Purpose.ADMIT,
                     certificatePem,
                     request.votes().orElse(1),
                     OptionalInt.empty());
-            return new ConfigChange(context, wish, rest).run();
+            return new ConfigChange(context, intent, rest).run();
         });
     }
 
@@ -295,7 +295,7 @@ public final class ChangeService implements AutoCloseable {
             Roster roster = files.roster();
             Optional<Integer> id = roster.idOf(fingerprint);
             if (id.isPresent() && roster.pendingVotes().containsKey(id.get()))
-                return new ConfigChange(context, Wish.remove(id.get(), Purpose.WITHDRAW), rest).run();
+                return new ConfigChange(context, ChangeIntent.remove(id.get(), Purpose.WITHDRAW), rest).run();
             return null;
         });
     }
@@ -305,7 +305,7 @@ public final class ChangeService implements AutoCloseable {
         return submit(options, rest -> {
             Optional<NodeConfig> listed = find(name).or(() -> findByAddress(name));
             if (listed.isEmpty())
-                return new ConfigChange(context, Wish.of(new ConfEdit.RemoveNode(name)), rest).run(); // refused
+                return new ConfigChange(context, ChangeIntent.of(new ConfEdit.RemoveNode(name)), rest).run(); // refused
             int id = listed.get().id().value();
             if (id == self)
                 throw refused(
@@ -317,7 +317,7 @@ public final class ChangeService implements AutoCloseable {
                                 + (cluster.online().size() > 2
                                         ? ", or stop it first"
                                         : ". If you stop it first, this node loses the quorum for the change"));
-            return new ConfigChange(context, Wish.remove(id, Purpose.CHANGE), rest).run();
+            return new ConfigChange(context, ChangeIntent.remove(id, Purpose.CHANGE), rest).run();
         });
     }
 
@@ -350,7 +350,7 @@ public final class ChangeService implements AutoCloseable {
 
     /** Lets the others remove this node, which has to stop afterwards. Its files stay; see {@link ChangeFiles#setAside}. */
     public CompletableFuture<ChangeReport> leave(ChangeOptions options) {
-        return make(Wish.remove(self, Purpose.LEAVE), options);
+        return make(ChangeIntent.remove(self, Purpose.LEAVE), options);
     }
 
     /** Tells all members the certificate of this node, if it was renewed. Repeats that until it succeeds. */
@@ -362,7 +362,7 @@ public final class ChangeService implements AutoCloseable {
         Roster.Entry known = files.roster().nodes().get(self);
         Optional<String> own = files.certificate();
         if (known == null || own.isEmpty() || known.fingerprint().equals(KeyEnvelope.fingerprint(own.get()))) return;
-        make(Wish.CERTIFICATE, BACKGROUND).whenComplete((made, failure) -> {
+        make(ChangeIntent.CERTIFICATE, BACKGROUND).whenComplete((made, failure) -> {
             if (failure == null) LOG.info("node {}: the others know the renewed certificate of this node", self);
             else later(RETRY, this::publishCertificate);
         });

@@ -32,11 +32,11 @@ import org.quorate.Transaction;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.ChangeFiles.Stored;
+import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Planned;
-import org.quorate.core.reconfig.ChangePlan.Wish;
-import org.quorate.core.reconfig.ChangeRequest.Findings;
+import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 import org.quorate.core.reconfig.Objection.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,7 +91,7 @@ final class ConfigChange {
     private final LocalHost host;
     private final SecureRandom random;
     private final LongSupplier clock;
-    private final Wish wish;
+    private final ChangeIntent intent;
     private final ChangeOptions options;
     private final long deadline;
     private final List<String> warnings = new ArrayList<>();
@@ -113,7 +113,7 @@ final class ConfigChange {
             LongSupplier nanoTime,
             Duration linkTimeout) {}
 
-    ConfigChange(Context context, Wish wish, ChangeOptions options) {
+    ConfigChange(Context context, ChangeIntent intent, ChangeOptions options) {
         this.context = context;
         this.cluster = context.cluster;
         this.files = context.files;
@@ -121,7 +121,7 @@ final class ConfigChange {
         this.host = context.host;
         this.random = context.random;
         this.clock = context.nanoTime;
-        this.wish = wish;
+        this.intent = intent;
         this.options = options;
         this.deadline = clock.getAsLong() + options.timeout().toNanos();
     }
@@ -142,14 +142,14 @@ final class ConfigChange {
         }
     }
 
-    private Objection objection(Kind kind, String message) {
+    private Objection problem(Kind kind, String message) {
         return new Objection(cluster.self(), kind, message);
     }
 
     /**
      * Makes the change. If another one comes first, begins again with its result.
      *
-     * @throws ChangeException with the objections of all members
+     * @throws ChangeException with the problems of all members
      */
     ChangeReport run() {
         while (true) {
@@ -184,15 +184,15 @@ final class ConfigChange {
         Stored stored = files.read();
         names.add(stored.conf().toClusterConfig());
         checkVersion(stored.version());
-        Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(wish, present);
+        Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(intent, present);
         warnings.addAll(planned.warnings());
-        List<Objection> objections = new ArrayList<>(planned.objections());
+        List<Objection> problems = new ArrayList<>(planned.problems());
         Optional<CommittedConfig> next = planned.next();
         try {
-            if (next.isPresent()) objections.addAll(check(stored, planned, next.get()));
-            if (options.isDryRun()) return report(stored, planned, objections);
-            if (!objections.isEmpty() || next.isEmpty()) throw ChangeErrors.of(named(objections), planned.text());
-            if (isRehearsal) return report(stored, planned, objections);
+            if (next.isPresent()) problems.addAll(check(stored, planned, next.get()));
+            if (options.isDryRun()) return report(stored, planned, problems);
+            if (!problems.isEmpty() || next.isEmpty()) throw ChangeErrors.of(named(problems), planned.text());
+            if (isRehearsal) return report(stored, planned, problems);
             progress(Step.COMMITTING);
             commit(next.get(), present);
             isProbing = false;
@@ -205,25 +205,25 @@ final class ConfigChange {
 
     private void checkVersion(long version) {
         long required = options.requiredVersion().orElse(version);
-        if (required != version && !wish.isUndo())
+        if (required != version && !intent.isUndo())
             throw refused(
                     Kind.VERSION_DIFFERS,
                     "the configuration has version " + version + ", not " + required + "; look at it and try again");
     }
 
-    private ChangeReport report(Stored stored, Planned planned, List<Objection> objections) {
+    private ChangeReport report(Stored stored, Planned planned, List<Objection> problems) {
         return new ChangeReport(
                 planned.what(),
                 options.isDryRun() ? OptionalLong.empty() : OptionalLong.of(planned.version()),
                 warnings.stream().map(names::in).toList(),
-                ChangeErrors.problems(named(objections)),
+                ChangeErrors.problems(named(problems)),
                 stored.text(),
                 planned.text());
     }
 
     /** Nodes that do not take part keep their ids, by which they are declared as prepared. */
-    private List<Objection> named(List<Objection> objections) {
-        return objections.stream()
+    private List<Objection> named(List<Objection> problems) {
+        return problems.stream()
                 .map(each -> each.kind() == Kind.NOT_TAKING_PART
                         ? each
                         : new Objection(each.node(), each.kind(), names.in(each.message())))
@@ -237,8 +237,8 @@ final class ConfigChange {
                     "the configuration cannot be changed: the cluster has no quorum; start the missing nodes, or, if"
                             + " they are off for certain, lower the expected votes with 'quorate expected'");
         try {
-            if (options.isForced() && !options.isDryRun() && wish.node().isPresent())
-                cluster.continueWithout(wish.node().getAsInt(), remaining());
+            if (options.isForced() && !options.isDryRun() && intent.node().isPresent())
+                cluster.continueWithout(intent.node().getAsInt(), remaining());
             Duration timeout = remaining().compareTo(STORE) < 0 ? remaining() : STORE;
             return CommittedConfig.in(cluster.latest(timeout));
         } catch (ClusterException readOnly) {
@@ -248,17 +248,17 @@ final class ConfigChange {
     }
 
     private ChangeException refused(Kind kind, String message) {
-        return ChangeErrors.of(List.of(objection(kind, message)), "");
+        return ChangeErrors.of(List.of(problem(kind, message)), "");
     }
 
     // all members check the change
 
     private List<Objection> check(Stored stored, Planned planned, CommittedConfig next) {
-        List<Objection> objections = new ArrayList<>();
-        if (planned.needsReload()) strangers(planned.removed()).ifPresent(objections::add);
-        if (wish.changesDevice() && !options.isForced())
-            objections.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
-        if (wish.setsTimes()) {
+        List<Objection> problems = new ArrayList<>();
+        if (planned.needsReload()) strangers(planned.removed()).ifPresent(problems::add);
+        if (intent.changesDevice() && !options.isForced())
+            problems.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
+        if (intent.setsTimes()) {
             ClusterConfig after =
                     CorosyncConf.parse(next.text(), "the new configuration").toClusterConfig();
             warnings.addAll(new TimeChecks(stored.conf().toClusterConfig(), after).warnings(cluster.online()));
@@ -273,52 +273,52 @@ final class ConfigChange {
         for (GroupMessage reply : replies.replies()) {
             int node = reply.sender().node().value();
             try {
-                Findings findings = Findings.decode(reply.payload());
-                objections.addAll(findings.objections());
-                for (Concern each : findings.concerns()) weigh(node, each).ifPresent(objections::add);
-                if (!findings.objections().isEmpty()) unprobed.remove(node); // it has said why
-                findings.probed().ifPresent(probed -> {
+                CheckResult result = CheckResult.decode(reply.payload());
+                problems.addAll(result.problems());
+                for (Concern each : result.concerns()) weigh(node, each).ifPresent(problems::add);
+                if (!result.problems().isEmpty()) unprobed.remove(node); // it has said why
+                result.probed().ifPresent(probed -> {
                     outcome.add(node, probed);
                     unprobed.remove(node);
                 });
             } catch (Malformed wrong) {
-                objections.add(new Objection(node, Kind.INVALID_HERE, "node " + node + " sent an invalid reply"));
+                problems.add(new Objection(node, Kind.INVALID_HERE, "node " + node + " sent an invalid reply"));
                 unprobed.remove(node);
             }
         }
-        objections.addAll(missing(replies));
-        if (probing.isEmpty()) return objections;
-        if (options.isForced()) outcome.objections().forEach(each -> warnings.add(each.message()));
-        else objections.addAll(outcome.objections());
+        problems.addAll(missing(replies));
+        if (probing.isEmpty()) return problems;
+        if (options.isForced()) outcome.problems().forEach(each -> warnings.add(each.message()));
+        else problems.addAll(outcome.problems());
         if (!unprobed.isEmpty() && missing(replies).isEmpty()) warnings.add(ProbeResults.unprobed(unprobed));
-        return objections;
+        return problems;
     }
 
     private Optional<Objection> weigh(int node, Concern concern) {
-        if (concern.isSevere() && wish.setsTimes() && !options.isForced())
+        if (concern.isSevere() && intent.setsTimes() && !options.isForced())
             return Optional.of(new Objection(node, Kind.TIMES_UNFIT, concern.message() + ", or force the change"));
         warnings.add(concern.message());
         return Optional.empty();
     }
 
     private static List<Objection> missing(Replies replies) {
-        List<Objection> objections = new ArrayList<>();
+        List<Objection> problems = new ArrayList<>();
         for (Replies.Failure each : replies.failed())
-            objections.add(new Objection(
+            problems.add(new Objection(
                     each.member().node().value(),
                     Kind.INVALID_HERE,
                     "node " + each.member().node() + ": " + each.message()));
         if (!replies.departed().isEmpty())
-            objections.add(new Objection(
+            problems.add(new Objection(
                     0,
                     Kind.MEMBERSHIP_CHANGED,
                     "nodes " + nodes(replies.departed()) + " have left meanwhile; nothing has changed, try again"));
         if (!replies.timedOut().isEmpty())
-            objections.add(new Objection(
+            problems.add(new Objection(
                     0,
                     Kind.TIME_LIMIT,
                     "nodes " + nodes(replies.timedOut()) + " have not answered in time; nothing has changed"));
-        return objections;
+        return problems;
     }
 
     private static String nodes(List<GroupMember> members) {
@@ -335,7 +335,7 @@ final class ConfigChange {
             strangers.remove(removed);
             if (strangers.isEmpty()) return Optional.empty();
             if (clock.getAsLong() > end)
-                return Optional.of(objection(
+                return Optional.of(problem(
                         Kind.NOT_TAKING_PART,
                         "nodes " + strangers.stream().map(String::valueOf).collect(Collectors.joining(", "))
                                 + " do not take part in changes (a Corosync daemon, or an agent with a configuration of"
@@ -349,7 +349,7 @@ final class ConfigChange {
         ClusterConfig before = stored.conf().toClusterConfig();
         ClusterConfig after =
                 CorosyncConf.parse(planned.text(), "the new configuration").toClusterConfig();
-        if (wish.isUndo() || !ProbeTarget.isNeeded(before, after)) return Optional.empty();
+        if (intent.isUndo() || !ProbeTarget.isNeeded(before, after)) return Optional.empty();
         SortedSet<Integer> online = cluster.online();
         for (NodeConfig each : after.nodes())
             if (!online.contains(each.id().value()))
@@ -470,7 +470,7 @@ final class ConfigChange {
                 new ChangeRequest.AwaitLink(planned.watchedLink(), (int) context.linkTimeout.toMillis()),
                 context.linkTimeout.plus(DEPARTURE),
                 Kind.LINK_DOWN));
-        if (down.isEmpty() || wish.isUndo()) return;
+        if (down.isEmpty() || intent.isUndo()) return;
         if (options.isForced() || planned.undo().isEmpty()) {
             down.forEach(each -> warnings.add(each.message()));
             return;
@@ -484,7 +484,7 @@ final class ConfigChange {
         } catch (ClusterException failed) {
             end = "the change could not be taken back: " + failed.getMessage();
         }
-        down.add(objection(Kind.LINK_DOWN, end));
+        down.add(problem(Kind.LINK_DOWN, end));
         throw ChangeErrors.of(named(down), "");
     }
 }

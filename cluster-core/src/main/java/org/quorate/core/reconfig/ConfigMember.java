@@ -18,7 +18,7 @@ import org.quorate.RequestHandler;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.reconfig.ChangeFiles.Stored;
-import org.quorate.core.reconfig.ChangeRequest.Findings;
+import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 import org.quorate.core.reconfig.Objection.Kind;
 
 /** Answers the node that makes a change. Thread-safe. */
@@ -71,14 +71,14 @@ final class ConfigMember implements RequestHandler {
 
     // whether the new configuration is good for this node
 
-    private Findings check(ChangeRequest.Check check) throws InterruptedException {
-        List<Objection> objections = new ArrayList<>();
+    private CheckResult check(ChangeRequest.Check check) throws InterruptedException {
+        List<Objection> problems = new ArrayList<>();
         try {
             CommittedConfig.in(cluster.latest(STORE)).ifPresent(keeper::install);
             Stored stored = files.read();
             if (!stored.digest().equals(check.base()))
                 object(
-                        objections,
+                        problems,
                         Kind.BASE_DIFFERS,
                         "has another configuration in its data directory than the one that is to be changed; look at the"
                                 + " differences");
@@ -86,27 +86,27 @@ final class ConfigMember implements RequestHandler {
             ClusterConfig after =
                     CorosyncConf.parse(check.text(), "the new configuration").toClusterConfig();
             Optional<NodeConfig> own = after.node(NodeId.of(cluster.self()));
-            if (own.isEmpty()) return new Findings(List.of(), Optional.empty()); // this node is removed
-            own.get().addresses().forEach((link, address) -> address(objections, link, address, before));
+            if (own.isEmpty()) return new CheckResult(List.of(), Optional.empty()); // this node is removed
+            own.get().addresses().forEach((link, address) -> address(problems, link, address, before));
             if (check.sealedKey().isPresent())
-                checkKey(objections, check.sealedKey().get());
-            checkDisk(objections, check.text());
+                checkKey(problems, check.sealedKey().get());
+            checkDisk(problems, check.text());
             if (DeviceChecks.hasDevice(after) && !DeviceChecks.hasDevice(before))
-                DeviceChecks.unreachable(after, cluster.self(), host).ifPresent(objections::add);
+                DeviceChecks.unreachable(after, cluster.self(), host).ifPresent(problems::add);
             List<Concern> concerns = new TimeChecks(before, after).concerns(cluster);
-            if (check.probing().isEmpty() || linkProbing.isEmpty() || !objections.isEmpty())
-                return new Findings(objections, Optional.empty(), concerns);
-            Findings probed =
+            if (check.probing().isEmpty() || linkProbing.isEmpty() || !problems.isEmpty())
+                return new CheckResult(problems, Optional.empty(), concerns);
+            CheckResult probed =
                     linkProbing.get().run(before, after, check.probing().get());
-            return new Findings(probed.objections(), probed.probed(), concerns);
+            return new CheckResult(probed.problems(), probed.probed(), concerns);
         } catch (ClusterException wrong) {
-            object(objections, Kind.INVALID_HERE, ": " + wrong.getMessage());
-            return new Findings(objections, Optional.empty());
+            object(problems, Kind.INVALID_HERE, ": " + wrong.getMessage());
+            return new CheckResult(problems, Optional.empty());
         }
     }
 
     /** Only new addresses are checked: the present ones work. */
-    private void address(List<Objection> objections, int link, String address, ClusterConfig before) {
+    private void address(List<Objection> problems, int link, String address, ClusterConfig before) {
         String former = before.node(NodeId.of(cluster.self()))
                 .map(node -> node.addresses().get(link))
                 .orElse(null);
@@ -114,7 +114,7 @@ final class ConfigMember implements RequestHandler {
         boolean isLocal = host.resolve(address).stream()
                 .anyMatch(each -> each.isLoopbackAddress() || host.addresses().contains(each));
         if (!isLocal)
-            objections.add(new Objection(
+            problems.add(new Objection(
                     cluster.self(),
                     Kind.ADDRESS_NOT_LOCAL,
                     "the address " + address + " on link " + link + " is not a local address of node " + cluster.self()
@@ -127,27 +127,27 @@ final class ConfigMember implements RequestHandler {
                                             .toList())));
     }
 
-    private void checkKey(List<Objection> objections, CommittedConfig.SealedKey key) {
+    private void checkKey(List<Objection> problems, CommittedConfig.SealedKey key) {
         try {
             Arrays.fill(files.opened(key), (byte) 0);
         } catch (ClusterException wrong) {
-            object(objections, Kind.KEY_UNREADABLE, ": " + wrong.getMessage());
+            object(problems, Kind.KEY_UNREADABLE, ": " + wrong.getMessage());
         }
     }
 
-    private void checkDisk(List<Objection> objections, String text) {
+    private void checkDisk(List<Objection> problems, String text) {
         try {
             files.checkRoom(text);
         } catch (IOException failed) {
             object(
-                    objections,
+                    problems,
                     Kind.STORAGE,
                     "cannot write the configuration (" + failed + "); check the space and the permissions of its disk");
         }
     }
 
-    private void object(List<Objection> objections, Kind kind, String message) {
+    private void object(List<Objection> problems, Kind kind, String message) {
         String space = message.startsWith(":") ? "" : " ";
-        objections.add(new Objection(cluster.self(), kind, "node " + cluster.self() + space + message));
+        problems.add(new Objection(cluster.self(), kind, "node " + cluster.self() + space + message));
     }
 }

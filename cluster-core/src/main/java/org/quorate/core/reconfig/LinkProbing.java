@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
-import org.quorate.core.reconfig.ChangeRequest.Findings;
+import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 import org.quorate.core.reconfig.Objection.Kind;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.spi.LinkProbes;
@@ -43,39 +43,39 @@ final class LinkProbing implements AutoCloseable {
      * Binds the new addresses of this node, and returns what it has found as soon as every link is good, or at the
      * timeout. Goes on answering the others until {@link #close}.
      */
-    Findings run(ClusterConfig before, ClusterConfig after, ProbeSettings settings) throws InterruptedException {
-        List<Objection> objections = new ArrayList<>();
-        List<ProbeWindow> windows = begin(before, after, settings, objections);
+    CheckResult run(ClusterConfig before, ClusterConfig after, ProbeSettings settings) throws InterruptedException {
+        List<Objection> problems = new ArrayList<>();
+        List<ProbeWindow> windows = begin(before, after, settings, problems);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.millis());
         while (true) {
             List<ProbedLink> probed = new ArrayList<>();
             for (ProbeWindow window : windows) probed.addAll(probed(window.plan, paths(window)));
             if (probed.stream().allMatch(ProbedLink::isGood) || System.nanoTime() >= end)
-                return new Findings(objections, Optional.of(probed));
+                return new CheckResult(problems, Optional.of(probed));
             Thread.sleep(PERIOD_MILLIS);
         }
     }
 
     private synchronized List<ProbeWindow> begin(
-            ClusterConfig before, ClusterConfig after, ProbeSettings settings, List<Objection> objections) {
+            ClusterConfig before, ClusterConfig after, ProbeSettings settings, List<Objection> problems) {
         close();
         Collection<InetSocketAddress> bound =
                 node.addresses(before).getOrDefault(self, new TreeMap<>()).values();
-        List<String> problems = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         Duration limit = Duration.ofMillis(settings.millis()).plus(SPARE);
         for (ProbeTarget plan :
-                ProbeTarget.of(self, before, after, settings.nodes(), node.addresses(after), bound, problems)) {
+                ProbeTarget.of(self, before, after, settings.nodes(), node.addresses(after), bound, errors)) {
             byte[] key = keyOf(settings, plan.link());
             try {
                 open.add(ProbeWindow.open(node, self, plan, key, limit));
             } catch (ClusterException unusable) {
-                problems.add(String.valueOf(unusable.getMessage()));
+                errors.add(String.valueOf(unusable.getMessage()));
             } finally {
                 Arrays.fill(key, (byte) 0);
             }
         }
-        for (String each : problems)
-            objections.add(new Objection(self, Kind.ADDRESS_UNUSABLE, "node " + self + ": " + each));
+        for (String each : errors)
+            problems.add(new Objection(self, Kind.ADDRESS_UNUSABLE, "node " + self + ": " + each));
         return List.copyOf(open);
     }
 

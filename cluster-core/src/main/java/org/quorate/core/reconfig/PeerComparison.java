@@ -11,8 +11,8 @@ import org.quorate.Replies;
 import org.quorate.RequestGroup;
 import org.quorate.core.config.ConfComparison;
 import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.ChangeFiles.Stored;
 
 /** Compares what this node uses, what it has stored, and what the others have. Blocks. */
@@ -32,7 +32,7 @@ final class PeerComparison {
     /** Returns what another node needs to compare. */
     static byte[] describe(ChangeFiles files, long running) {
         Stored stored = files.read();
-        return new JsonObject()
+        return new StrictJson()
                 .with("version", stored.version())
                 .with("running", running)
                 .with("digest", stored.digest())
@@ -71,8 +71,8 @@ final class PeerComparison {
         String who = "node " + reply.sender().node();
         List<String> lines = new ArrayList<>();
         try {
-            JsonObject theirs =
-                    JsonObject.parse(reply.payload(), RequestGroup.MAX_BYTES).upToFormat(ChangeRequest.FORMAT);
+            StrictJson theirs =
+                    StrictJson.parse(reply.payload(), RequestGroup.MAX_BYTES).upToFormat(ChangeRequest.FORMAT);
             long version = theirs.number("version", 0, Long.MAX_VALUE);
             long running = theirs.number("running", 0, Long.MAX_VALUE);
             if (running != version)

@@ -50,8 +50,8 @@ final class ProbeResults {
         }
     }
 
-    /** Returns an objection for each pair and direction that does not work. */
-    List<Objection> objections() {
+    /** Returns a problem for each pair and direction that does not work. */
+    List<Objection> problems() {
         List<Objection> all = new ArrayList<>();
         pairs.forEach((pair, known) -> {
             if (!known.lowSays || !known.highSays) return;

@@ -3,8 +3,8 @@ package org.quorate.core.reconfig;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /**
  * How the members probe the new addresses of a change before it is made.
@@ -20,16 +20,16 @@ record ProbeSettings(String key, int millis, SortedSet<Integer> nodes) {
     private static final int MAX_MILLIS = 60_000;
     private static final int MAX_NODES = 1024;
 
-    JsonObject json() {
-        return new JsonObject()
+    StrictJson json() {
+        return new StrictJson()
                 .with("key", key)
                 .with("millis", millis)
                 .withStrings("nodes", nodes.stream().map(String::valueOf).toList());
     }
 
     /** Reads the field {@code probing} of a request. */
-    static Optional<ProbeSettings> of(JsonObject request) throws Malformed {
-        Optional<JsonObject> in = request.optionalObject("probing");
+    static Optional<ProbeSettings> of(StrictJson request) throws Malformed {
+        Optional<StrictJson> in = request.optionalObject("probing");
         if (in.isEmpty()) return Optional.empty();
         String key = in.get().string("key", KEY_CHARS);
         if (!key.matches("[0-9a-f]{" + KEY_CHARS + "}")) throw new Malformed("the field key is invalid");

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.core.files.FileFormat;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
 
 /**
@@ -157,9 +157,9 @@ public record Roster(
 
     /** Returns the text of the file. */
     public byte[] text() {
-        List<JsonObject> list = new ArrayList<>();
+        List<StrictJson> list = new ArrayList<>();
         nodes.forEach((id, entry) -> {
-            JsonObject each = new JsonObject()
+            StrictJson each = new StrictJson()
                     .with("id", id)
                     .with("name", entry.name())
                     .with("fingerprint", entry.fingerprint())
@@ -167,7 +167,7 @@ public record Roster(
             entry.pendingVotes().ifPresent(votes -> each.with("pending_votes", votes));
             list.add(each);
         });
-        JsonObject json = new JsonObject()
+        StrictJson json = new StrictJson()
                 .with("format", FileFormat.JSON)
                 .with("config_version", configVersion)
                 .with("digest", digest)
@@ -182,9 +182,9 @@ public record Roster(
 
     /** Reads a text. */
     public static Roster parse(byte[] text) throws Malformed {
-        JsonObject read = JsonObject.parse(text, MAX_BYTES).upToFormat(FileFormat.JSON);
+        StrictJson read = StrictJson.parse(text, MAX_BYTES).upToFormat(FileFormat.JSON);
         TreeMap<Integer, Entry> nodes = new TreeMap<>();
-        for (JsonObject each : read.objects("nodes", ClusterConfig.MAX_NODES))
+        for (StrictJson each : read.objects("nodes", ClusterConfig.MAX_NODES))
             nodes.put((int) each.number("id", 1, 65_535), entry(each));
         TreeSet<Integer> retired = new TreeSet<>();
         for (String id : read.strings("retired_ids", MAX_RETIRED, 5)) {
@@ -201,7 +201,7 @@ public record Roster(
                 read.has("device") ? Optional.of(SealedDevice.parse(read.object("device"))) : Optional.empty());
     }
 
-    private static Entry entry(JsonObject in) throws Malformed {
+    private static Entry entry(StrictJson in) throws Malformed {
         return new Entry(
                 in.string("name", 256),
                 in.string("fingerprint", 128),

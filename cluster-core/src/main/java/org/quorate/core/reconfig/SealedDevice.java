@@ -13,8 +13,8 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.pki.Pem;
@@ -66,14 +66,14 @@ public record SealedDevice(String authority, String certificate, String envelope
         }
     }
 
-    JsonObject json() {
-        return new JsonObject()
+    StrictJson json() {
+        return new StrictJson()
                 .with("authority", authority)
                 .with("certificate", certificate)
                 .with("key", envelope);
     }
 
-    static SealedDevice parse(JsonObject in) throws Malformed {
+    static SealedDevice parse(StrictJson in) throws Malformed {
         return new SealedDevice(
                 in.string("authority", MAX_CHARS), in.string("certificate", MAX_CHARS), in.string("key", MAX_CHARS));
     }

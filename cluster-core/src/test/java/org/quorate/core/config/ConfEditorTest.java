@@ -74,7 +74,7 @@ class ConfEditorTest {
 
     private static ClusterConfig made(ConfEdit edit) {
         EditedConf edited = edit(CONF, edit);
-        assertThat(edited.findings()).noneMatch(Problem::isError);
+        assertThat(edited.problems()).noneMatch(Problem::isError);
         assertThat(edited.version()).isEqualTo(8);
         assertThat(edited.textOrRefusal()).contains("fruit: yes");
         return CorosyncConf.parse(edited.textOrRefusal(), "result").toClusterConfig();
@@ -84,7 +84,7 @@ class ConfEditorTest {
         EditedConf edited = edit(CONF, edit);
         assertThat(edited.text()).isNull();
         assertThatThrownBy(edited::textOrRefusal).isInstanceOf(ClusterException.class);
-        return edited.findings().stream()
+        return edited.problems().stream()
                 .filter(Problem::isError)
                 .map(Problem::code)
                 .toList();
@@ -154,7 +154,7 @@ class ConfEditorTest {
         assertThat(made(new ConfEdit.RemoveNode("pear")).nodes()).hasSize(1);
         assertThat(refused(new ConfEdit.RemoveNode("plum"))).containsExactly(Code.NODE_UNKNOWN);
         String alone = edit(CONF, new ConfEdit.RemoveNode("2")).textOrRefusal();
-        assertThat(edit(alone, new ConfEdit.RemoveNode("apple")).findings())
+        assertThat(edit(alone, new ConfEdit.RemoveNode("apple")).problems())
                 .extracting(Problem::code)
                 .contains(Code.LAST_NODE);
     }
@@ -167,7 +167,7 @@ class ConfEditorTest {
                         .votes())
                 .isEqualTo(3);
         String none = edit(CONF, new ConfEdit.Votes("pear", 0)).textOrRefusal();
-        assertThat(edit(none, new ConfEdit.Votes("apple", 0)).findings())
+        assertThat(edit(none, new ConfEdit.Votes("apple", 0)).problems())
                 .extracting(Problem::code)
                 .containsExactly(Code.NO_VOTES);
         assertThat(refused(new ConfEdit.Votes("pear", -1))).containsExactly(Code.VALUE_OUT_OF_RANGE);
@@ -176,7 +176,7 @@ class ConfEditorTest {
         EditedConf gone = edit(two, new ConfEdit.RemoveNode("pear"));
         assertThat(gone.textOrRefusal()).doesNotContain("two_node");
         assertThat(gone.warnings()).anyMatch(sentence -> sentence.contains("two_node will be switched off"));
-        assertThat(edit(none, new ConfEdit.TwoNode(true)).findings())
+        assertThat(edit(none, new ConfEdit.TwoNode(true)).problems())
                 .extracting(Problem::code)
                 .containsExactly(Code.NOT_TWO_NODES);
     }
@@ -192,7 +192,7 @@ class ConfEditorTest {
         assertThat(made(new ConfEdit.Crypto(other)).crypto()).isEqualTo(other);
         EditedConf clear = edit(CONF, new ConfEdit.Crypto(CryptoConfig.NONE));
         assertThat(clear.warnings()).hasSize(1);
-        assertThat(edit(clear.textOrRefusal(), new ConfEdit.RotateKey()).findings())
+        assertThat(edit(clear.textOrRefusal(), new ConfEdit.RotateKey()).problems())
                 .extracting(Problem::code)
                 .contains(Code.NO_KEY);
         assertThat(made(new ConfEdit.RotateKey()).nodes()).hasSize(2);
@@ -253,7 +253,7 @@ class ConfEditorTest {
     void changesThatContradictTheDeviceAreRefused() {
         String conf = edit(CONF, device(false)).textOrRefusal();
         for (ConfEdit wrong : List.of(device(true), new ConfEdit.TwoNode(true), new ConfEdit.Votes("pear", 2)))
-            assertThat(edit(conf, wrong).findings())
+            assertThat(edit(conf, wrong).problems())
                     .filteredOn(Problem::isError)
                     .extracting(Problem::code)
                     .containsExactly(Code.QUORUM_DEVICE);

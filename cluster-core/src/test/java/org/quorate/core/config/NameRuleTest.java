@@ -51,8 +51,7 @@ class NameRuleTest {
 
     @Test
     void aVeryLongNameIsCutInTheSentence() {
-        assertThat(NameRule.NODE.sentence(Problem.TOO_LONG, "x".repeat(100_000)))
-                .hasSizeLessThan(200);
+        assertThat(NameRule.NODE.message(Problem.TOO_LONG, "x".repeat(100_000))).hasSizeLessThan(200);
     }
 
     @ParameterizedTest

@@ -36,7 +36,7 @@ class NodeAdditionTest {
     void theSecondNodeOfTheVectorsIsAddedByteForByte() throws IOException {
         ConfSection before = tree(ConfWriterTest.vector("corosync-new-cluster.conf"));
         Outcome outcome = add(before, "pear", 0, "10.77.0.2", 1, "10.77.1.2,priority=9");
-        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.problems()).isEmpty();
         assertThat(ConfWriter.text(outcome.fileOrRefusal()))
                 .isEqualTo(ConfWriterTest.vector("corosync-after-join.conf"));
     }
@@ -249,7 +249,7 @@ class NodeAdditionTest {
                 """);
         Outcome outcome = add(file, "pear", 0, "pear");
         assertThat(kinds(outcome)).containsExactlyInAnyOrder(Code.NOT_ENCRYPTED, Code.ADDRESS_IS_A_NAME);
-        assertThat(outcome.findings().toString()).contains("10.77.0.1");
+        assertThat(outcome.problems().toString()).contains("10.77.0.1");
         assertThat(ConfWriter.text(outcome.fileOrRefusal())).contains("config_version: 5\n", "nodeid: 1\n");
     }
 
@@ -295,7 +295,7 @@ class NodeAdditionTest {
     }
 
     private static List<Code> kinds(Outcome outcome) {
-        return outcome.findings().stream().map(Problem::code).toList();
+        return outcome.problems().stream().map(Problem::code).toList();
     }
 
     private static List<ConfSection> nodes(ConfSection file) {

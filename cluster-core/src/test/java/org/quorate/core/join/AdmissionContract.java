@@ -15,7 +15,7 @@ import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.CertificateRegistry;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Fingerprint;
@@ -42,8 +42,8 @@ public abstract class AdmissionContract {
     private final class Machine {
         final KeyPair pair = CertificateAuthority.newKey(random);
 
-        JoinRequest request(String address, boolean replaces) {
-            return new JoinRequest(
+        Applicant request(String address, boolean replaces) {
+            return new Applicant(
                     "pear",
                     "pear",
                     CertificateRequest.of(pair),

@@ -21,7 +21,7 @@ import org.quorate.core.config.Problem.Code;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.RequestedAddition;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Fingerprint;
 
@@ -84,12 +84,12 @@ final class FakeCluster implements Admission, CertificateRegistry {
     }
 
     @Override
-    public synchronized List<Problem> check(JoinRequest request) {
+    public synchronized List<Problem> check(Applicant request) {
         if (!quorate) return List.of(Problem.of(Code.NO_QUORUM, false, "the cluster is not quorate"));
-        return addition(request).findings();
+        return addition(request).problems();
     }
 
-    private RequestedAddition.Answer addition(JoinRequest request) {
+    private RequestedAddition.Answer addition(Applicant request) {
         Optional<X509Certificate> listed = Optional.ofNullable(certificates.get(request.name()));
         boolean isSame = listed.map(X509Certificate::getPublicKey).isPresent()
                 && CertificateRequest.key(request.certificateRequest())
@@ -102,10 +102,10 @@ final class FakeCluster implements Admission, CertificateRegistry {
     }
 
     @Override
-    public synchronized Outcome admit(JoinRequest request, X509Certificate certificate) {
+    public synchronized Outcome admit(Applicant request, X509Certificate certificate) {
         checkQuorum();
         RequestedAddition.Answer answer = addition(request);
-        if (answer.file().isEmpty()) return new Outcome.Refused(answer.findings());
+        if (answer.file().isEmpty()) return new Outcome.Refused(answer.problems());
         conf = ConfWriter.text(answer.file().get());
         X509Certificate former = certificates.put(request.name(), certificate);
         if (former != null) revoked.add(Fingerprint.ofKey(former));
@@ -190,12 +190,12 @@ final class FakeCluster implements Admission, CertificateRegistry {
         }
 
         @Override
-        public List<Problem> check(JoinRequest request) {
+        public List<Problem> check(Applicant request) {
             return cluster.check(request);
         }
 
         @Override
-        public Outcome admit(JoinRequest request, X509Certificate certificate) {
+        public Outcome admit(Applicant request, X509Certificate certificate) {
             List<Outcome> result = new ArrayList<>();
             process.outside("admit", () -> result.add(cluster.admit(request, certificate)));
             return result.get(0);

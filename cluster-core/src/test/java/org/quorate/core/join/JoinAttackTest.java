@@ -171,7 +171,7 @@ class JoinAttackTest extends JoinFixture {
                 .containsOnly(JoinRefusal.CREDENTIAL);
         JoinMessage.Refused last = answers.get(answers.size() - 1);
         assertThat(last.reason()).isEqualTo(JoinRefusal.TRY_LATER);
-        assertThat(last.sentence()).contains("try again in");
+        assertThat(last.message()).contains("try again in");
         assertAnHonestOneJoins(); // by a token, from the same address
     }
 
@@ -336,7 +336,7 @@ class JoinAttackTest extends JoinFixture {
             assertThat(member.receive()).isInstanceOf(JoinMessage.Accepted.class);
             member.send(new JoinMessage.Commit(
                     Collections.nCopies(400, new ProbeReport("a node with a long name", 0, true, false, 1, 1))));
-            assertThat(((JoinMessage.Refused) member.receive()).sentence())
+            assertThat(((JoinMessage.Refused) member.receive()).message())
                     .as("it was read, and comes too early")
                     .contains("unexpected message");
         }

@@ -25,7 +25,7 @@ import org.quorate.core.join.client.JoinFailure;
 import org.quorate.core.join.client.JoinFailure.Why;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.JoinCounter;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 
 /**
  * The joining node or the member dies, or has a full disk, at each step of its disk or the cluster: the directory then
@@ -272,12 +272,12 @@ class JoinCrashTest extends JoinFixture {
         }
 
         @Override
-        public List<Problem> check(JoinRequest request) {
+        public List<Problem> check(Applicant request) {
             return cluster.check(request);
         }
 
         @Override
-        public Outcome admit(JoinRequest request, X509Certificate certificate) {
+        public Outcome admit(Applicant request, X509Certificate certificate) {
             assertThat(cluster.admit(request, certificate)).isInstanceOf(Outcome.Admitted.class);
             throw new ClusterException(ClusterException.Code.DATA_DIR_UNUSABLE, "not written: No space left on device");
         }

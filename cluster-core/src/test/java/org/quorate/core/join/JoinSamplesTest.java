@@ -12,10 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.core.config.Problem;
 import org.quorate.core.formats.Samples;
 import org.quorate.core.join.client.JoinRecord;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessageCodec;
 import org.quorate.core.join.wire.JoinRefusal;
-import org.quorate.core.join.wire.JoinRequest;
 import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.ProbeReport;
@@ -38,7 +38,7 @@ class JoinSamplesTest {
         message("accepted", new JoinMessage.Accepted("c2ln"));
         message(
                 "check",
-                new JoinMessage.Check(new JoinRequest(
+                new JoinMessage.Check(new Applicant(
                         "pear",
                         "pear.example",
                         "MIIB",

@@ -73,7 +73,7 @@ class JoinTest extends JoinFixture {
     }
 
     private List<Code> blockers(JoinFailure failed) {
-        return failed.findings().stream()
+        return failed.found().stream()
                 .filter(Problem::isError)
                 .map(Problem::code)
                 .toList();
@@ -480,7 +480,7 @@ class JoinTest extends JoinFixture {
                 world.client(data).join(world.options().withNodeName("apple"), Credential.token(token));
             } catch (JoinFailure failed) {
                 for (Throwable each = failed; each != null; each = each.getCause()) said.add(each.toString());
-                said.add(failed.findings().toString());
+                said.add(failed.found().toString());
             }
             said.add(world.client(data)
                     .join(world.options(), Credential.token(token))

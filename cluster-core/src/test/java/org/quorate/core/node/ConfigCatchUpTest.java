@@ -37,7 +37,7 @@ import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.reconfig.ChangeFiles;
 import org.quorate.core.reconfig.Roster;
 import org.quorate.core.system.SystemHost;
@@ -227,12 +227,12 @@ class ConfigCatchUpTest {
         }
 
         @Override
-        public List<Problem> check(JoinRequest request) {
+        public List<Problem> check(Applicant request) {
             throw new AssertionError("nobody joins");
         }
 
         @Override
-        public Outcome admit(JoinRequest request, X509Certificate certificate) {
+        public Outcome admit(Applicant request, X509Certificate certificate) {
             throw new AssertionError("nobody joins");
         }
 

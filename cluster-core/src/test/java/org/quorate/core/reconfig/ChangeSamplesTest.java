@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.formats.Samples;
-import org.quorate.core.reconfig.ChangeRequest.Findings;
+import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 
 /** The roster and the messages of configuration changes keep their recorded bytes. */
 class ChangeSamplesTest {
@@ -34,10 +34,10 @@ class ChangeSamplesTest {
 
     @Test
     void findings() {
-        Findings findings = new Findings(
+        CheckResult findings = new CheckResult(
                 List.of(new Objection(2, Objection.Kind.STORAGE, "the disk is full")),
                 Optional.of(List.of(new ProbedLink(1, 3, true, false, 1400))));
-        MESSAGES.assertBothWays("findings", findings, Findings::encode, Findings::decode);
+        MESSAGES.assertBothWays("findings", findings, CheckResult::encode, CheckResult::decode);
     }
 
     @Test
@@ -59,7 +59,7 @@ class ChangeSamplesTest {
     void newerMessagesAreRefused() {
         assertThatThrownBy(() -> ChangeRequest.decode("{\"format\":2,\"kind\":\"end\"}".getBytes(UTF_8)))
                 .hasMessageContainingAll("format 2", "up to format 1", "upgrade this node");
-        assertThatThrownBy(() -> Findings.decode("{\"format\":2,\"objections\":[]}".getBytes(UTF_8)))
+        assertThatThrownBy(() -> CheckResult.decode("{\"format\":2,\"objections\":[]}".getBytes(UTF_8)))
                 .hasMessageContaining("format 2");
     }
 

@@ -38,7 +38,7 @@ import org.quorate.core.config.ConfEdit;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
-import org.quorate.core.reconfig.ChangePlan.Wish;
+import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeCommand;
@@ -182,7 +182,7 @@ final class SimulatedConfigs {
     private void change(Node node, ConfEdit edit, int token) {
         ChangeOptions options = ChangeOptions.DEFAULT.timeout(Duration.ofMillis(1000 + random.nextInt(30_000)));
         try {
-            ChangeReport report = new ConfigChange(node.context, Wish.of(edit), options).run();
+            ChangeReport report = new ConfigChange(node.context, ChangeIntent.of(edit), options).run();
             made++;
             if (edit instanceof ConfEdit.Token)
                 check(wasMade(token), "a change that was reported as made was not made: " + report);

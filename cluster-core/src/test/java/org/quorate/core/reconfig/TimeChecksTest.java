@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.TotemConfig;
-import org.quorate.core.reconfig.ChangeRequest.Findings;
+import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 
 /** Which new timeouts are reported, and in what words. */
 class TimeChecksTest {
@@ -49,8 +49,8 @@ class TimeChecksTest {
 
     @Test
     void concernsReachTheNodeThatMakesTheChange() throws Exception {
-        Findings findings = new Findings(List.of(), Optional.empty(), List.of(new Concern("too short", true)));
-        assertThat(Findings.decode(findings.encode())).isEqualTo(findings);
+        CheckResult findings = new CheckResult(List.of(), Optional.empty(), List.of(new Concern("too short", true)));
+        assertThat(CheckResult.decode(findings.encode())).isEqualTo(findings);
     }
 
     @Test

@@ -26,8 +26,8 @@ import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Ownership;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +89,7 @@ public final class PasswordFile {
     }
 
     private void write(Verifier verifier, List<String> users) {
-        byte[] text = verifier.into(new JsonObject().with("format", FileFormat.JSON))
+        byte[] text = verifier.into(new StrictJson().with("format", FileFormat.JSON))
                 .with("authority", authority(directory))
                 .withStrings("usedBy", users)
                 .text();
@@ -116,7 +116,7 @@ public final class PasswordFile {
     }
 
     /** Returns whether the file names no authority and was written after this cluster's, so it is this cluster's. */
-    static boolean isAdoptable(Path directory, Path file, JsonObject in) throws IOException {
+    static boolean isAdoptable(Path directory, Path file, StrictJson in) throws IOException {
         Path authority = directory.resolve("ca/ca.pem");
         return !in.has("authority")
                 && Files.exists(authority)
@@ -149,7 +149,7 @@ public final class PasswordFile {
         byte[] text = {};
         try {
             text = readSmall(file);
-            JsonObject in = JsonObject.parse(text);
+            StrictJson in = StrictJson.parse(text);
             FileFormat.check(file, in);
             boolean adopt = isAdoptable(directory, file, in);
             if (!adopt && !in.stringOrEmpty("authority", HASH_CHARS).equals(authority(directory))) {

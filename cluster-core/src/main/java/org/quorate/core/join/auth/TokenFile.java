@@ -20,8 +20,8 @@ import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.internal.Durations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,14 +67,14 @@ public final class TokenFile {
     }
 
     private record Entry(String number, Instant end, String usedBy, String subject, Verifier verifier) {
-        JsonObject json() {
-            JsonObject out = new JsonObject().with("number", number).with("end", end.toEpochMilli());
+        StrictJson json() {
+            StrictJson out = new StrictJson().with("number", number).with("end", end.toEpochMilli());
             if (!usedBy.isEmpty()) out.with("usedBy", usedBy);
             if (!subject.isEmpty()) out.with("subject", subject);
             return verifier.into(out);
         }
 
-        static Entry read(JsonObject in) throws Malformed {
+        static Entry read(StrictJson in) throws Malformed {
             return new Entry(
                     in.string("number", 16),
                     Instant.ofEpochMilli(in.number("end", 0, 1L << 50)),
@@ -228,7 +228,7 @@ public final class TokenFile {
         byte[] text = {};
         try {
             text = PasswordFile.readSmall(file);
-            JsonObject in = JsonObject.parse(text);
+            StrictJson in = StrictJson.parse(text);
             FileFormat.check(file, in);
             boolean adopt = PasswordFile.isAdoptable(directory, file, in);
             if (!adopt && !in.stringOrEmpty("authority", 64).equals(PasswordFile.authority(directory))) {
@@ -239,7 +239,7 @@ public final class TokenFile {
                 reported = true;
                 return all;
             }
-            for (JsonObject each : in.objects("tokens", MAX_TOKENS)) all.add(Entry.read(each));
+            for (StrictJson each : in.objects("tokens", MAX_TOKENS)) all.add(Entry.read(each));
             if (adopt) write(all);
             return all;
         } catch (NoSuchFileException none) {
@@ -252,7 +252,7 @@ public final class TokenFile {
     }
 
     private void write(List<Entry> all) {
-        byte[] text = new JsonObject()
+        byte[] text = new StrictJson()
                 .with("format", FileFormat.JSON)
                 .with("authority", PasswordFile.authority(directory))
                 .withObjects("tokens", all.stream().map(Entry::json).toList())

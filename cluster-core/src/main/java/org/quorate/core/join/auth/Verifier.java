@@ -3,8 +3,8 @@ package org.quorate.core.join.auth;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /**
  * Checks a credential without containing it. A verifier allows offline guesses at the password and lets its owner
@@ -65,7 +65,7 @@ final class Verifier {
         return Scram.hmac(serverKey, authMessage);
     }
 
-    JsonObject into(JsonObject out) {
+    StrictJson into(StrictJson out) {
         Base64.Encoder base64 = Base64.getEncoder();
         return out.with("salt", salt())
                 .with("iterations", iterations)
@@ -73,7 +73,7 @@ final class Verifier {
                 .with("serverKey", base64.encodeToString(serverKey));
     }
 
-    static Verifier read(JsonObject in) throws Malformed {
+    static Verifier read(StrictJson in) throws Malformed {
         return new Verifier(
                 bytes(in, "salt", SALT_BYTES),
                 (int) in.number("iterations", 1, Integer.MAX_VALUE),
@@ -81,7 +81,7 @@ final class Verifier {
                 bytes(in, "serverKey", Scram.HASH_BYTES));
     }
 
-    private static byte[] bytes(JsonObject in, String name, int length) throws Malformed {
+    private static byte[] bytes(StrictJson in, String name, int length) throws Malformed {
         try {
             byte[] bytes = Base64.getDecoder().decode(in.string(name, 64));
             if (bytes.length == length) return bytes;

@@ -29,8 +29,8 @@ import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.client.JoinFailure.Why;
 import org.quorate.core.join.client.JoinJournal.JoinKey;
 import org.quorate.core.join.client.MemberConnection.Target;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.join.wire.JoinMessage;
-import org.quorate.core.join.wire.JoinRequest;
 import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.ProbeReport;
@@ -56,7 +56,7 @@ final class JoinAttempt {
     private final JoinOptions options;
     private final Credential credential;
     private final JoinLock lock;
-    private final List<Problem> findings = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
     private final List<ProbeReport> unusable = new ArrayList<>();
 
     JoinAttempt(
@@ -78,29 +78,29 @@ final class JoinAttempt {
         joiner.step(JoinStep.CHECKING_HOST, "checking this host");
         lock.problem()
                 .map(inUse -> Problem.of(Code.NODE_RUNNING, false, String.valueOf(inUse.getMessage())))
-                .ifPresent(findings::add);
+                .ifPresent(problems::add);
         PreflightCheck own = PreflightCheck.of(directory, options, joiner.host());
-        findings.addAll(own.findings());
+        problems.addAll(own.problems());
         JoinKey key = journal.key(joiner.random());
         Optional<MemberConnection> connection = Optional.empty();
         try {
             connection = Optional.of(logIn());
             check(connection.get(), own, key);
-            if (isBlocked()) throw new JoinFailure(findings);
+            if (isBlocked()) throw new JoinFailure(problems);
             return commit(connection.get(), own.nodeName(), key);
         } catch (JoinFailure failed) {
             // Also report the problems of this host, whatever the member answers.
-            if (own.findings().stream().noneMatch(Problem::isError)
-                    || !failed.findings().isEmpty()) throw failed;
-            findings.add(Problem.error(Code.OTHER, String.valueOf(failed.getMessage())));
-            throw new JoinFailure(findings);
+            if (own.problems().stream().noneMatch(Problem::isError)
+                    || !failed.found().isEmpty()) throw failed;
+            problems.add(Problem.error(Code.OTHER, String.valueOf(failed.getMessage())));
+            throw new JoinFailure(problems);
         } finally {
             connection.ifPresent(MemberConnection::close);
         }
     }
 
     private boolean isBlocked() {
-        return findings.stream().anyMatch(Problem::isError);
+        return problems.stream().anyMatch(Problem::isError);
     }
 
     /**
@@ -153,7 +153,7 @@ final class JoinAttempt {
         joiner.step(
                 JoinStep.CHECKING_CLUSTER,
                 "checking the join with " + connection.welcome().node());
-        JoinRequest request = new JoinRequest(
+        Applicant request = new Applicant(
                 own.nodeName(),
                 own.hostName(),
                 key.request(),
@@ -166,7 +166,7 @@ final class JoinAttempt {
                 options.force());
         JoinMessage.Checked checked =
                 connection.askForDecision(new JoinMessage.Check(request), JoinMessage.Checked.class);
-        findings.addAll(checked.findings());
+        problems.addAll(checked.problems());
         try {
             if (!isBlocked()) probe(checked.plan(), own);
         } finally {
@@ -177,7 +177,7 @@ final class JoinAttempt {
     private void checkClock(MemberConnection connection) {
         long behind = connection.welcome().clockMillis() - joiner.clock().millis();
         if (Math.abs(behind) <= MOST_SKEW.toMillis()) return;
-        findings.add(Problem.of(
+        problems.add(Problem.of(
                 Code.CLOCK_SKEW,
                 options.force(),
                 "the clock of this host is " + Math.abs(behind) / 1000 + " s "
@@ -195,7 +195,7 @@ final class JoinAttempt {
 
     private void probe(Optional<ProbePlan> plan, PreflightCheck own) {
         if (plan.isEmpty() || joiner.probe().isEmpty()) {
-            findings.add(Problem.warning(
+            problems.add(Problem.warning(
                     Code.NOT_PROBED,
                     "the links to the members were not tested, because "
                             + (plan.isEmpty() ? "the members do not answer probes" : "this node cannot send probes")));
@@ -211,10 +211,10 @@ final class JoinAttempt {
                     joiner.probe().get().probe(plan.get(), links, joiner.times().probe()))
                 if (!report.isGood()) {
                     unusable.add(report);
-                    findings.add(Problem.of(Code.LINK_UNREACHABLE, options.force(), report.sentence()));
+                    problems.add(Problem.of(Code.LINK_UNREACHABLE, options.force(), report.message()));
                 }
         } catch (IOException failed) {
-            findings.add(Problem.of(
+            problems.add(Problem.of(
                     Code.LINK_UNREACHABLE,
                     false,
                     "cannot test the links (" + failed.getMessage()
@@ -235,7 +235,7 @@ final class JoinAttempt {
             joiner.host().resolve(address).stream()
                     .findFirst()
                     .flatMap(own -> LinkRoutes.warning(link, own, members, joiner.host()))
-                    .ifPresent(sentence -> findings.add(Problem.warning(Code.LINK_UNREACHABLE, sentence)));
+                    .ifPresent(message -> problems.add(Problem.warning(Code.LINK_UNREACHABLE, message)));
         });
     }
 
@@ -308,7 +308,7 @@ final class JoinAttempt {
                     && CommonName.of(own).equals(node)
                     && NodeDirectory.belong(authority.getPublicKey(), Pem.key(signing))) {
                 List<String> warnings =
-                        new ArrayList<>(findings.stream().map(Problem::message).toList());
+                        new ArrayList<>(problems.stream().map(Problem::message).toList());
                 warnings.addAll(given.warnings());
                 return new JoinResult(conf, self.get(), warnings);
             }

@@ -14,18 +14,18 @@ public final class JoinFailure extends ClusterException {
     private static final long serialVersionUID = 1L;
 
     private final Why why;
-    private final transient List<org.quorate.core.config.Problem> findings;
+    private final transient List<org.quorate.core.config.Problem> problems;
 
-    JoinFailure(Why why, String sentence) {
-        super(why.code, sentence);
+    JoinFailure(Why why, String message) {
+        super(why.code, message);
         this.why = why;
-        this.findings = List.of();
+        this.problems = List.of();
     }
 
-    JoinFailure(Why why, String sentence, Throwable cause) {
-        super(why.code, sentence, cause);
+    JoinFailure(Why why, String message, Throwable cause) {
+        super(why.code, message, cause);
         this.why = why;
-        this.findings = List.of();
+        this.problems = List.of();
     }
 
     static JoinFailure unusable(Path directory, IOException cause) {
@@ -36,18 +36,18 @@ public final class JoinFailure extends ClusterException {
     }
 
     /** Creates a failure from all problems found. */
-    JoinFailure(List<org.quorate.core.config.Problem> findings) {
+    JoinFailure(List<org.quorate.core.config.Problem> problems) {
         super(
                 Why.CHECKS_FAILED.code,
-                findings.stream()
+                problems.stream()
                         .filter(org.quorate.core.config.Problem::isError)
                         .map(org.quorate.core.config.Problem::message)
                         .collect(Collectors.joining("; also: ")),
-                findings.stream().map(JoinFailure::shown).toList(),
+                problems.stream().map(JoinFailure::shown).toList(),
                 false,
                 null);
         this.why = Why.CHECKS_FAILED;
-        this.findings = List.copyOf(findings);
+        this.problems = List.copyOf(problems);
     }
 
     private static ClusterException.Problem shown(org.quorate.core.config.Problem found) {
@@ -65,14 +65,14 @@ public final class JoinFailure extends ClusterException {
     }
 
     /** Returns everything found, including warnings, for {@link Why#CHECKS_FAILED}; otherwise nothing. */
-    public List<org.quorate.core.config.Problem> findings() {
-        return findings;
+    public List<org.quorate.core.config.Problem> found() {
+        return problems;
     }
 
     /** Returns whether {@code force} would help: all problems that prevent the join can be overridden. */
     public boolean isForceable() {
-        return !findings.isEmpty()
-                && findings.stream()
+        return !problems.isEmpty()
+                && problems.stream()
                         .filter(org.quorate.core.config.Problem::isError)
                         .map(org.quorate.core.config.Problem::code)
                         .allMatch(org.quorate.core.config.Problem.Code::isForceable);
@@ -80,7 +80,7 @@ public final class JoinFailure extends ClusterException {
 
     /** The kinds of problems. */
     public enum Why {
-        /** The checks found problems; see {@link JoinFailure#findings}. */
+        /** The checks found problems; see {@link JoinFailure#found}. */
         CHECKS_FAILED(Code.JOIN_REFUSED),
         /** The member does not answer, or the connection broke before a decision. */
         UNREACHABLE(Code.UNREACHABLE),

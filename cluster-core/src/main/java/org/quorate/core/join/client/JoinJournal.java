@@ -21,8 +21,8 @@ import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.wire.JoinMessage.Admitted;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Pem;
@@ -65,7 +65,7 @@ final class JoinJournal {
         try {
             if (exists(NodeFiles.JOIN_KEY)) {
                 text = NodeFiles.read(directory, NodeFiles.JOIN_KEY);
-                JsonObject in = JsonObject.parse(text);
+                StrictJson in = StrictJson.parse(text);
                 FileFormat.check(directory.resolve(NodeFiles.JOIN_KEY), in);
                 pem = in.string("key", 4096).getBytes(StandardCharsets.US_ASCII);
                 String request = in.string("request", 8192);
@@ -92,7 +92,7 @@ final class JoinJournal {
     /** Writes the key and the record of the join, and moves the files of a former cluster to a backup. */
     JoinRecord begin(JoinKey key, int port, Instant now) throws IOException {
         byte[] pem = Pem.of(key.secret());
-        byte[] text = new JsonObject()
+        byte[] text = new StrictJson()
                 .with("key", new String(pem, StandardCharsets.US_ASCII))
                 .with("request", key.request())
                 .text();

@@ -4,13 +4,13 @@ package org.quorate.core.join.client;
 @FunctionalInterface
 public interface JoinListener {
     /** Ignores everything. */
-    JoinListener NONE = (step, sentence) -> {};
+    JoinListener NONE = (step, message) -> {};
 
     /**
      * Called when a step begins.
      *
      * @param step for programs
-     * @param sentence for users; without secrets
+     * @param message for users; without secrets
      */
-    void onStep(JoinStep step, String sentence);
+    void onStep(JoinStep step, String message);
 }

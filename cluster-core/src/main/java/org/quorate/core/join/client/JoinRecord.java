@@ -8,8 +8,8 @@ import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.wire.JoinMessageCodec;
 import org.quorate.core.join.wire.MemberAddress;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /**
  * Describes a join: in the file {@code join.pending} while it is in progress, then in {@code join.members} for a node
@@ -25,7 +25,7 @@ public record JoinRecord(int port, String backup, List<MemberAddress> members) {
     }
 
     public byte[] text() {
-        return JoinMessageCodec.withMembers(new JsonObject(), members)
+        return JoinMessageCodec.withMembers(new StrictJson(), members)
                 .with("port", port)
                 .with("backup", backup)
                 .text();
@@ -54,7 +54,7 @@ public record JoinRecord(int port, String backup, List<MemberAddress> members) {
 
     private static Optional<JoinRecord> read(Path directory, String name) throws IOException, Malformed {
         if (!NodeFiles.isThere(directory, name)) return Optional.empty();
-        JsonObject in = JsonObject.parse(NodeFiles.read(directory, name));
+        StrictJson in = StrictJson.parse(NodeFiles.read(directory, name));
         FileFormat.check(directory.resolve(name), in);
         String backup = in.string("backup", 64);
         if (!backup.matches("[0-9TZ-]*")) throw new Malformed("the field backup is invalid");

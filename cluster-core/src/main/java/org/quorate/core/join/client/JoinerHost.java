@@ -25,7 +25,7 @@ public record JoinerHost(
         Optional<LinkProbe> probe,
         JoinTimes times,
         JoinListener listener) {
-    void step(JoinStep step, String sentence) {
-        listener.onStep(step, sentence);
+    void step(JoinStep step, String message) {
+        listener.onStep(step, message);
     }
 }

@@ -197,19 +197,19 @@ final class MemberConnection implements AutoCloseable {
     }
 
     private JoinFailure failure(JoinMessage.Refused refused) {
-        String sentence = peer + " refused: " + refused.sentence();
+        String message = peer + " refused: " + refused.message();
         return switch (refused.reason()) {
-            case CREDENTIAL -> new JoinFailure(Why.CREDENTIAL_REFUSED, sentence);
-            case TRY_LATER -> new JoinFailure(Why.TRY_LATER, sentence);
-            case WRONG_CLUSTER -> new JoinFailure(Why.WRONG_CLUSTER, sentence);
-            case VERSION -> new JoinFailure(Why.VERSION, sentence);
-            case MALFORMED -> new JoinFailure(Why.MALFORMED, sentence);
+            case CREDENTIAL -> new JoinFailure(Why.CREDENTIAL_REFUSED, message);
+            case TRY_LATER -> new JoinFailure(Why.TRY_LATER, message);
+            case WRONG_CLUSTER -> new JoinFailure(Why.WRONG_CLUSTER, message);
+            case VERSION -> new JoinFailure(Why.VERSION, message);
+            case MALFORMED -> new JoinFailure(Why.MALFORMED, message);
             case CHECKS ->
-                refused.findings().isEmpty()
-                        ? new JoinFailure(Why.MEMBER_FAILED, sentence)
-                        : new JoinFailure(refused.findings());
-            case NOT_A_MEMBER -> new JoinFailure(Why.NOT_A_MEMBER, sentence);
-            case FAILED, OTHER -> new JoinFailure(Why.MEMBER_FAILED, sentence);
+                refused.problems().isEmpty()
+                        ? new JoinFailure(Why.MEMBER_FAILED, message)
+                        : new JoinFailure(refused.problems());
+            case NOT_A_MEMBER -> new JoinFailure(Why.NOT_A_MEMBER, message);
+            case FAILED, OTHER -> new JoinFailure(Why.MEMBER_FAILED, message);
         };
     }
 

@@ -24,16 +24,16 @@ import org.quorate.core.files.OwnAddresses;
  * @param hostName the host name, possibly with a domain
  * @param links numeric addresses by link; empty if {@code address} is used or no address was found
  * @param address the only address, if its link is unknown; otherwise empty
- * @param findings all problems and warnings
+ * @param problems all problems and warnings
  */
 record PreflightCheck(
-        String nodeName, String hostName, SortedMap<Integer, String> links, String address, List<Problem> findings) {
+        String nodeName, String hostName, SortedMap<Integer, String> links, String address, List<Problem> problems) {
     static PreflightCheck of(Path directory, JoinOptions options, LocalHost host) {
-        List<Problem> findings = new ArrayList<>(directoryFindings(directory, options.force()));
-        @Nullable OwnAddresses own = own(options, host, findings);
+        List<Problem> problems = new ArrayList<>(directoryProblems(directory, options.force()));
+        @Nullable OwnAddresses own = own(options, host, problems);
         String name = OwnAddresses.nodeName(options.nodeName(), host);
         OwnAddresses.nameProblem(options.nodeName(), host)
-                .ifPresent(problem -> findings.add(Problem.of(Code.NAME_INVALID, false, problem)));
+                .ifPresent(problem -> problems.add(Problem.of(Code.NAME_INVALID, false, problem)));
         TreeMap<Integer, String> links = new TreeMap<>();
         String address = "";
         SortedMap<Integer, LinkParameter> found = own != null ? own.links() : options.links();
@@ -44,20 +44,20 @@ record PreflightCheck(
                     found.values().iterator().next().address());
         else if (own != null) address = found.values().iterator().next().address();
         if (!options.clusterLinks().isEmpty() && !links.keySet().equals(options.clusterLinks()))
-            findings.add(Problem.of(
+            problems.add(Problem.of(
                     Code.LINKS_DIFFER,
                     false,
                     "the cluster has the links " + options.clusterLinks() + ", but addresses are given for "
                             + (links.isEmpty() ? "none" : links.keySet().toString())
                             + "; give one address for each link"));
-        return new PreflightCheck(name, host.hostName(), links, address, findings);
+        return new PreflightCheck(name, host.hostName(), links, address, problems);
     }
 
-    private static List<Problem> directoryFindings(Path directory, boolean force) {
-        List<Problem> findings = new ArrayList<>();
+    private static List<Problem> directoryProblems(Path directory, boolean force) {
+        List<Problem> problems = new ArrayList<>();
         NodeDirectory present = NodeDirectory.at(directory);
         if (present.isInCluster())
-            findings.add(Problem.of(
+            problems.add(Problem.of(
                     Code.CLUSTER_PRESENT,
                     force,
                     "the data directory " + directory
@@ -66,20 +66,20 @@ record PreflightCheck(
         else
             for (String name : NodeFiles.CREATED)
                 if (NodeFiles.isThere(directory, name))
-                    findings.add(Problem.of(
+                    problems.add(Problem.of(
                             Code.KEY_PRESENT,
                             force,
                             directory.resolve(name)
                                     + " already exists; move it away or join with force, which moves it to "
                                     + NodeFiles.BACKUP));
-        return findings;
+        return problems;
     }
 
-    private static @Nullable OwnAddresses own(JoinOptions options, LocalHost host, List<Problem> findings) {
+    private static @Nullable OwnAddresses own(JoinOptions options, LocalHost host, List<Problem> problems) {
         try {
             return OwnAddresses.of(new CreateOptions("", options.nodeName(), options.links(), NodeId.of(1), 1), host);
         } catch (ClusterException notLocal) {
-            findings.add(Problem.of(Code.ADDRESS_NOT_LOCAL, false, String.valueOf(notLocal.getMessage())));
+            problems.add(Problem.of(Code.ADDRESS_NOT_LOCAL, false, String.valueOf(notLocal.getMessage())));
             return null;
         }
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.quorate.ClusterException;
 import org.quorate.core.config.Problem;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 
 /** Adds nodes to the cluster. Every method may block and may be called by any thread. */
 public interface Admission {
@@ -29,7 +29,7 @@ public interface Admission {
      * Returns all problems and warnings of {@code request}. Changes nothing. Another change in progress is not a
      * problem, because {@link #admit} waits for it.
      */
-    List<Problem> check(JoinRequest request);
+    List<Problem> check(Applicant request);
 
     /**
      * Makes the node of {@code request} a member with {@code certificate}, in one change of the configuration. Waits up
@@ -38,7 +38,7 @@ public interface Admission {
      *
      * @throws ClusterException if it is unknown whether the node was added; the joining node can try again
      */
-    Outcome admit(JoinRequest request, X509Certificate certificate);
+    Outcome admit(Applicant request, X509Certificate certificate);
 
     /**
      * Removes the node whose certificate has this fingerprint, unless it, or a machine that it replaces, has been in the
@@ -63,9 +63,9 @@ public interface Admission {
         }
 
         /** The node was not added, and nothing has changed. */
-        record Refused(List<Problem> findings) implements Outcome {
+        record Refused(List<Problem> problems) implements Outcome {
             public Refused {
-                findings = List.copyOf(findings);
+                problems = List.copyOf(problems);
             }
         }
     }

@@ -12,7 +12,7 @@ import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
-import org.quorate.core.json.JsonObject;
+import org.quorate.core.json.StrictJson;
 
 /**
  * Remembers to which cluster an arbiter has given each name. The protocol of the votes knows clusters only by name, so
@@ -41,7 +41,7 @@ public final class ArbiterClusters {
      *
      * @param owner the fingerprint of the cluster's authority; empty if the cluster does not tell it
      */
-    synchronized String objection(String name, String owner) {
+    synchronized String problem(String name, String owner) {
         String known = read().getOrDefault(name, "");
         boolean isComparable = !known.isEmpty() && !owner.isEmpty();
         boolean isOther = isComparable ? !known.equals(owner) : !owner.isEmpty() && isConnected.test(name);
@@ -55,10 +55,10 @@ public final class ArbiterClusters {
         Map<String, String> owners = read();
         if (owner.isEmpty()) owners.remove(name);
         else if (owners.containsKey(name) || owners.size() < MAX_CLUSTERS) owners.put(name, owner);
-        List<JsonObject> clusters = owners.entrySet().stream()
-                .map(each -> new JsonObject().with("name", each.getKey()).with("owner", each.getValue()))
+        List<StrictJson> clusters = owners.entrySet().stream()
+                .map(each -> new StrictJson().with("name", each.getKey()).with("owner", each.getValue()))
                 .toList();
-        JsonObject content = new JsonObject().with("format", FileFormat.JSON).withObjects("clusters", clusters);
+        StrictJson content = new StrictJson().with("format", FileFormat.JSON).withObjects("clusters", clusters);
         try {
             files.replace(directory.resolve(FILE), content.text(), NodeFiles.PUBLIC);
         } catch (IOException failed) {
@@ -70,12 +70,12 @@ public final class ArbiterClusters {
         Map<String, String> owners = new TreeMap<>();
         if (!NodeFiles.isThere(directory, FILE)) return owners;
         try {
-            JsonObject content = JsonObject.parse(NodeFiles.read(directory, FILE), MAX_BYTES, 4 * MAX_CLUSTERS);
+            StrictJson content = StrictJson.parse(NodeFiles.read(directory, FILE), MAX_BYTES, 4 * MAX_CLUSTERS);
             FileFormat.check(directory.resolve(FILE), content);
-            for (JsonObject each : content.objects("clusters", MAX_CLUSTERS))
+            for (StrictJson each : content.objects("clusters", MAX_CLUSTERS))
                 owners.put(each.string("name", MAX_CHARS), each.string("owner", MAX_CHARS));
             return owners;
-        } catch (IOException | JsonObject.Malformed failed) {
+        } catch (IOException | StrictJson.Malformed failed) {
             throw unusable("cannot be read", "restore it, or delete it", failed);
         }
     }

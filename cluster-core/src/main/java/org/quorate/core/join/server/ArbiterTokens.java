@@ -120,19 +120,19 @@ public final class ArbiterTokens {
     private synchronized JoinMessage answer(
             String token, String cluster, JoinMessage.Certify wanted, Optional<PublicKey> key) {
         try {
-            String objection = clusters.objection(cluster, wanted.owner());
-            if (!objection.isEmpty() && !wanted.force())
+            String problem = clusters.problem(cluster, wanted.owner());
+            if (!problem.isEmpty() && !wanted.force())
                 return JoinMessage.Refused.of(
                         JoinRefusal.CHECKS,
-                        objection + "; use another arbiter, or confirm with force that the other cluster is gone");
-            if (key.isEmpty()) return new JoinMessage.Certified("", "", objection);
+                        problem + "; use another arbiter, or confirm with force that the other cluster is gone");
+            if (key.isEmpty()) return new JoinMessage.Certified("", "", problem);
             if (!tokens.use(token, CertificateRequest.joiner(key.get())))
                 return JoinMessage.Refused.of(JoinRefusal.CREDENTIAL, WRONG_TOKEN);
             tokens.delete(token);
             X509Certificate certificate = authority.issue(key.get(), cluster);
             clusters.assign(cluster, wanted.owner());
             LOG.info("issued the certificate {} to the cluster {}", Fingerprint.of(certificate), cluster);
-            return new JoinMessage.Certified(Pem.string(authority.certificate()), Pem.string(certificate), objection);
+            return new JoinMessage.Certified(Pem.string(authority.certificate()), Pem.string(certificate), problem);
         } catch (ClusterException failed) {
             LOG.warn("could not issue a certificate: {}", failed.getMessage());
             return JoinMessage.Refused.of(JoinRefusal.FAILED, String.valueOf(failed.getMessage()));

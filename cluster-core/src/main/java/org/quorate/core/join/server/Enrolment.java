@@ -18,7 +18,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.Problem;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.Secret;
 import org.quorate.core.pki.CertificateAuthority;
@@ -28,7 +28,7 @@ import org.quorate.core.pki.CertificateRequest;
 final class Enrolment {
     private final JoinContext context;
     private final JoinMember member;
-    private final JoinRequest request;
+    private final Applicant request;
     private final PublicKey key;
     private final Optional<String> token;
     /** The node that the token allows to replace; empty for none. */
@@ -39,7 +39,7 @@ final class Enrolment {
     /**
      * @param source the address from which the node connects
      */
-    Enrolment(JoinContext context, JoinRequest request, PublicKey key, Optional<String> token, InetAddress source) {
+    Enrolment(JoinContext context, Applicant request, PublicKey key, Optional<String> token, InetAddress source) {
         this.context = context;
         this.member = context.member();
         this.token = token;
@@ -53,12 +53,12 @@ final class Enrolment {
      * A token for a new machine must not cut off a member that is temporarily down. Such a token therefore replaces a
      * node only from that node's own address, and only with unchanged addresses.
      */
-    private boolean mayReplace(JoinRequest wanted, InetAddress source) {
+    private boolean mayReplace(Applicant wanted, InetAddress source) {
         if (!replaced.isEmpty()) return replaced.equals(wanted.name());
         return wanted.force() && (token.isEmpty() || hasAddressOf(wanted, source));
     }
 
-    private boolean hasAddressOf(JoinRequest wanted, InetAddress source) {
+    private boolean hasAddressOf(Applicant wanted, InetAddress source) {
         for (NodeConfig node : nodes()) {
             if (!node.name().equals(wanted.name())) continue;
             boolean unchanged = wanted.links().isEmpty()
@@ -107,34 +107,34 @@ final class Enrolment {
     }
 
     List<Problem> check() {
-        List<Problem> findings = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         context.signer()
                 .flatMap(signer -> signer.unfit(member.clock().instant()))
-                .ifPresent(why -> findings.add(Problem.of(Problem.Code.CANNOT_SIGN, false, why)));
+                .ifPresent(why -> problems.add(Problem.of(Problem.Code.CANNOT_SIGN, false, why)));
         if (context.signer().isEmpty())
-            findings.add(Problem.of(
+            problems.add(Problem.of(
                     Problem.Code.CANNOT_SIGN,
                     false,
                     context.node()
                             + " does not have the key of the cluster's authority; join through another node or copy the directory ca"
                             + " there"));
         if (!replaced.isEmpty() && !replaced.equals(request.name()))
-            findings.add(Problem.of(
+            problems.add(Problem.of(
                     Problem.Code.NAME_INVALID,
                     false,
                     "the token is for replacing node " + replaced + ", not for " + request.name()
                             + "; join with the node name " + replaced + " or with another token"));
         context.listed(joiner)
                 .filter(name -> !name.equals(request.name()))
-                .ifPresent(name -> findings.add(Problem.of(
+                .ifPresent(name -> problems.add(Problem.of(
                         Problem.Code.NAME_INVALID,
                         false,
                         "an earlier join has listed this machine as node " + name
                                 + "; join with that node name, or remove it first with 'quorate delnode " + name
                                 + "'")));
-        findings.addAll(member.admission().check(request));
-        findings.addAll(absent());
-        return findings;
+        problems.addAll(member.admission().check(request));
+        problems.addAll(absent());
+        return problems;
     }
 
     /** Returns one warning for all nodes whose links cannot be tested. */

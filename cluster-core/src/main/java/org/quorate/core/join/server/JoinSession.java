@@ -58,13 +58,13 @@ final class JoinSession {
         private final transient Refused answer;
 
         Rejection(JoinCounter counter, Refused answer) {
-            super(answer.sentence());
+            super(answer.message());
             this.counter = counter;
             this.answer = answer;
         }
 
-        Rejection(JoinCounter counter, JoinRefusal reason, String sentence) {
-            this(counter, Refused.of(reason, sentence));
+        Rejection(JoinCounter counter, JoinRefusal reason, String message) {
+            this(counter, Refused.of(reason, message));
         }
     }
 
@@ -198,10 +198,10 @@ final class JoinSession {
         if (!enrolment.isCredentialValid()) throw badCredential();
         context.attemptSucceeded(source, token.isEmpty());
         timeout.setKnown();
-        List<Problem> findings = enrolment.check();
-        boolean blocked = findings.stream().anyMatch(Problem::isError);
+        List<Problem> problems = enrolment.check();
+        boolean blocked = problems.stream().anyMatch(Problem::isError);
         try (Enrolment.Probing probing = blocked ? Enrolment.Probing.NONE : enrolment.probe()) {
-            connection.send(new JoinMessage.Checked(findings, probing.plan()));
+            connection.send(new JoinMessage.Checked(problems, probing.plan()));
             if (blocked) {
                 context.count(JoinCounter.REFUSED_CHECKS);
                 return;
@@ -213,11 +213,11 @@ final class JoinSession {
     }
 
     private static Rejection unusable(List<ProbeReport> reports) {
-        List<Problem> findings = reports.stream()
-                .map(report -> Problem.of(Problem.Code.LINK_UNREACHABLE, false, report.sentence()))
+        List<Problem> problems = reports.stream()
+                .map(report -> Problem.of(Problem.Code.LINK_UNREACHABLE, false, report.message()))
                 .toList();
         return new Rejection(
-                JoinCounter.REFUSED_CHECKS, new Refused(JoinRefusal.CHECKS, "some links are unusable", 0, findings));
+                JoinCounter.REFUSED_CHECKS, new Refused(JoinRefusal.CHECKS, "some links are unusable", 0, problems));
     }
 
     /** Returns the number of the token that authenticated the joining node; empty for the password. */
@@ -256,7 +256,7 @@ final class JoinSession {
         if (result.outcome() instanceof Admission.Outcome.Refused refused)
             throw new Rejection(
                     JoinCounter.REFUSED_CHECKS,
-                    new Refused(JoinRefusal.CHECKS, "the cluster refused the node", 0, refused.findings()));
+                    new Refused(JoinRefusal.CHECKS, "the cluster refused the node", 0, refused.problems()));
         Admission.Outcome.Admitted admitted = (Admission.Outcome.Admitted) result.outcome();
         context.count(JoinCounter.ADMITTED);
         byte[] authorityKey = Pem.of(result.signer().key());

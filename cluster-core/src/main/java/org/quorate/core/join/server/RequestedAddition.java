@@ -14,7 +14,7 @@ import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.NodeAddition.Outcome;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
-import org.quorate.core.join.wire.JoinRequest;
+import org.quorate.core.join.wire.Applicant;
 
 /**
  * Applies a joining node's request to a configuration with {@link NodeAddition}. For implementations of
@@ -27,11 +27,11 @@ public final class RequestedAddition {
      * The result.
      *
      * @param file the configuration with the new node; empty if a problem prevents it
-     * @param findings all problems
+     * @param problems all problems
      */
-    public record Answer(Optional<ConfSection> file, List<Problem> findings) {
+    public record Answer(Optional<ConfSection> file, List<Problem> problems) {
         public Answer {
-            findings = List.copyOf(findings);
+            problems = List.copyOf(problems);
         }
     }
 
@@ -43,7 +43,7 @@ public final class RequestedAddition {
      */
     public static Answer of(
             ConfSection file,
-            JoinRequest request,
+            Applicant request,
             Set<Integer> retiredIds,
             Function<String, List<InetAddress>> resolver) {
         NodeAddition.Request addition;
@@ -55,7 +55,7 @@ public final class RequestedAddition {
                     List.of(Problem.of(Code.CONFIGURATION, false, String.valueOf(wrong.getMessage()))));
         }
         Outcome outcome = NodeAddition.of(file, addition, retiredIds, resolver);
-        return new Answer(Optional.ofNullable(outcome.file()), outcome.findings());
+        return new Answer(Optional.ofNullable(outcome.file()), outcome.problems());
     }
 
     /**
@@ -64,7 +64,7 @@ public final class RequestedAddition {
      * @throws ClusterException if an address is invalid; or an {@link IllegalArgumentException} for an invalid ID or
      * number of votes
      */
-    public static NodeAddition.Request addition(JoinRequest request) {
+    public static NodeAddition.Request addition(Applicant request) {
         SortedMap<Integer, LinkParameter> links = new TreeMap<>();
         request.links().forEach((link, address) -> links.put(link, new LinkParameter(address, 0)));
         return new NodeAddition.Request(

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 
@@ -69,8 +69,8 @@ public final class JoinConnection implements AutoCloseable {
     public static final class InvalidMessage extends IOException {
         private static final long serialVersionUID = 1L;
 
-        InvalidMessage(String sentence) {
-            super(sentence);
+        InvalidMessage(String message) {
+            super(message);
         }
     }
 

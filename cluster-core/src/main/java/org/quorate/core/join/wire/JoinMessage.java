@@ -22,7 +22,7 @@ public sealed interface JoinMessage {
     int UNAUTHENTICATED_VALUES = 64;
 
     /** The maximum length of a text for users, in characters. */
-    int MAX_SENTENCE_CHARS = 2048;
+    int MAX_MESSAGE_CHARS = 2048;
     /** The version of these messages. */
     int FORMAT = 1;
 
@@ -93,17 +93,17 @@ public sealed interface JoinMessage {
     record Accepted(String signature) implements JoinMessage {}
 
     /** Requests a check of the node that wants to join. */
-    record Check(JoinRequest request) implements JoinMessage {}
+    record Check(Applicant request) implements JoinMessage {}
 
     /**
      * The result of the check.
      *
-     * @param findings all problems, including warnings
+     * @param problems all problems, including warnings
      * @param plan the links to test; empty if the members do not answer probes
      */
-    record Checked(List<Problem> findings, Optional<ProbePlan> plan) implements JoinMessage {
+    record Checked(List<Problem> problems, Optional<ProbePlan> plan) implements JoinMessage {
         public Checked {
-            findings = List.copyOf(findings);
+            problems = List.copyOf(problems);
         }
     }
 
@@ -208,19 +208,19 @@ public sealed interface JoinMessage {
      * Refuses a request and ends the connection.
      *
      * @param reason the reason for programs
-     * @param sentence the reason for users
+     * @param message the reason for users
      * @param retryAfterMillis the time to wait before the next attempt; 0 if unknown
-     * @param findings the problems, if they are the reason
+     * @param problems the problems, if they are the reason
      */
-    record Refused(JoinRefusal reason, String sentence, long retryAfterMillis, List<Problem> findings)
+    record Refused(JoinRefusal reason, String message, long retryAfterMillis, List<Problem> problems)
             implements JoinMessage {
         public Refused {
-            findings = List.copyOf(findings);
+            problems = List.copyOf(problems);
         }
 
-        /** Returns a refusal without findings. */
-        public static Refused of(JoinRefusal reason, String sentence) {
-            return new Refused(reason, sentence, 0, List.of());
+        /** Returns a refusal without problems. */
+        public static Refused of(JoinRefusal reason, String message) {
+            return new Refused(reason, message, 0, List.of());
         }
     }
 }

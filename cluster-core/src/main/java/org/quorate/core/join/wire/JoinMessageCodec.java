@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkConfig;
 import org.quorate.core.config.Problem;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /**
  * Encodes join messages as JSON objects. The field {@code is} names the kind of message. Unknown fields are ignored.
@@ -25,7 +25,7 @@ public final class JoinMessageCodec {
     private static final int PEM_CHARS = 16_384;
     private static final int CONF_CHARS = 160 * 1024;
     private static final int KEY_CHARS = 8192;
-    private static final int MAX_FINDINGS = 512;
+    private static final int MAX_PROBLEMS = 512;
     private static final int MAX_REPORTS = 512;
     private static final int MAX_WARNINGS = 64;
     private static final int MAX_ID = Integer.MAX_VALUE;
@@ -42,15 +42,15 @@ public final class JoinMessageCodec {
 
     /** Decodes a message. */
     public static JoinMessage decode(byte[] text) throws Malformed {
-        return decode(JsonObject.parse(text));
+        return decode(StrictJson.parse(text));
     }
 
     /** Decodes a message from an unauthenticated peer. */
     public static JoinMessage decodeUnauthenticated(byte[] text) throws Malformed {
-        return decode(JsonObject.parse(text, JoinMessage.UNAUTHENTICATED_BYTES, JoinMessage.UNAUTHENTICATED_VALUES));
+        return decode(StrictJson.parse(text, JoinMessage.UNAUTHENTICATED_BYTES, JoinMessage.UNAUTHENTICATED_VALUES));
     }
 
-    private static JoinMessage decode(JsonObject in) throws Malformed {
+    private static JoinMessage decode(StrictJson in) throws Malformed {
         return switch (in.string("is", 32)) {
             case "hello" ->
                 new JoinMessage.Hello(
@@ -75,7 +75,7 @@ public final class JoinMessageCodec {
             case "proof" -> new JoinMessage.Proof(in.string("nonce", PROOF_CHARS), in.string("proof", PROOF_CHARS));
             case "accepted" -> new JoinMessage.Accepted(in.string("signature", PROOF_CHARS));
             case "check" -> new JoinMessage.Check(request(in));
-            case "checked" -> new JoinMessage.Checked(findings(in), plan(in));
+            case "checked" -> new JoinMessage.Checked(problems(in), plan(in));
             case "commit" -> new JoinMessage.Commit(reports(in));
             case "admitted" -> admitted(in);
             case "finished" -> new JoinMessage.Finished(in.isTrue("joined"));
@@ -88,7 +88,7 @@ public final class JoinMessageCodec {
                 new JoinMessage.Certified(
                         in.string("authority", PEM_CHARS),
                         in.string("certificate", PEM_CHARS),
-                        readable(in.stringOrEmpty("warning", JoinMessage.MAX_SENTENCE_CHARS)));
+                        readable(in.stringOrEmpty("warning", JoinMessage.MAX_MESSAGE_CHARS)));
             case "renew" -> new JoinMessage.Renew();
             case "current" ->
                 new JoinMessage.Current(
@@ -99,15 +99,15 @@ public final class JoinMessageCodec {
             case "refused" ->
                 new JoinMessage.Refused(
                         constant(JoinRefusal.class, in.string("reason", 64), JoinRefusal.OTHER),
-                        readable(in.string("sentence", JoinMessage.MAX_SENTENCE_CHARS)),
+                        readable(in.string("sentence", JoinMessage.MAX_MESSAGE_CHARS)),
                         in.has("retryAfterMillis") ? in.number("retryAfterMillis", 0, Long.MAX_VALUE) : 0,
-                        findings(in));
+                        problems(in));
             default -> throw new Malformed("unknown kind of message");
         };
     }
 
-    private static JsonObject object(JoinMessage message) {
-        JsonObject out = new JsonObject();
+    private static StrictJson object(JoinMessage message) {
+        StrictJson out = new StrictJson();
         if (message instanceof JoinMessage.Hello m)
             return out.with("is", "hello")
                     .with("format", m.format())
@@ -137,7 +137,7 @@ public final class JoinMessageCodec {
             return out.with("is", "accepted").with("signature", m.signature());
         if (message instanceof JoinMessage.Check m) return request(out.with("is", "check"), m.request());
         if (message instanceof JoinMessage.Checked m) {
-            findings(out.with("is", "checked"), m.findings());
+            problems(out.with("is", "checked"), m.problems());
             m.plan().ifPresent(plan -> out.with("plan", plan(plan)));
             return out;
         }
@@ -160,9 +160,9 @@ public final class JoinMessageCodec {
                     .with("key", base64(m.key()))
                     .with("roster", m.roster());
         if (message instanceof JoinMessage.Refused m)
-            return findings(out.with("is", "refused"), m.findings())
+            return problems(out.with("is", "refused"), m.problems())
                     .with("reason", word(m.reason()))
-                    .with("sentence", m.sentence())
+                    .with("sentence", m.message())
                     .with("retryAfterMillis", m.retryAfterMillis());
         if (message instanceof JoinMessage.Finished m)
             return out.with("is", "finished").with("joined", m.joined());
@@ -177,15 +177,15 @@ public final class JoinMessageCodec {
         return out.with("is", "renew");
     }
 
-    private static int format(JsonObject in) throws Malformed {
+    private static int format(StrictJson in) throws Malformed {
         return (int) in.number("format", 0, MAX_ID);
     }
 
-    private static int api(JsonObject in) throws Malformed {
+    private static int api(StrictJson in) throws Malformed {
         return (int) in.number("api", 0, MAX_ID);
     }
 
-    private static JoinMessage.Purpose purpose(JsonObject in) throws Malformed {
+    private static JoinMessage.Purpose purpose(StrictJson in) throws Malformed {
         return switch (in.string("purpose", 32)) {
             case "join" -> JoinMessage.Purpose.JOIN;
             case "member" -> JoinMessage.Purpose.MEMBER;
@@ -193,7 +193,7 @@ public final class JoinMessageCodec {
         };
     }
 
-    private static JsonObject request(JsonObject out, JoinRequest request) {
+    private static StrictJson request(StrictJson out, Applicant request) {
         request.nodeId().ifPresent(id -> out.with("nodeId", id));
         request.votes().ifPresent(votes -> out.with("votes", votes));
         return out.with("name", request.name())
@@ -206,8 +206,8 @@ public final class JoinMessageCodec {
                 .with("force", request.force());
     }
 
-    private static JoinRequest request(JsonObject in) throws Malformed {
-        return new JoinRequest(
+    private static Applicant request(StrictJson in) throws Malformed {
+        return new Applicant(
                 in.string("name", NAME_CHARS),
                 in.stringOrEmpty("hostName", NAME_CHARS),
                 in.string("request", REQUEST_CHARS),
@@ -220,12 +220,12 @@ public final class JoinMessageCodec {
                 in.isTrue("force"));
     }
 
-    private static JsonObject findings(JsonObject out, List<Problem> findings) {
+    private static StrictJson problems(StrictJson out, List<Problem> problems) {
         return out.withObjects(
                 "findings",
-                findings.stream()
-                        .limit(MAX_FINDINGS)
-                        .map(each -> new JsonObject()
+                problems.stream()
+                        .limit(MAX_PROBLEMS)
+                        .map(each -> new StrictJson()
                                 .with("kind", word(each.code().general()))
                                 .with("blocks", each.isError())
                                 .with("sentence", cut(each.message())))
@@ -237,39 +237,39 @@ public final class JoinMessageCodec {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 
-    private static String cut(String sentence) {
-        int most = JoinMessage.MAX_SENTENCE_CHARS;
-        return sentence.length() <= most ? sentence : sentence.substring(0, most - 3) + "...";
+    private static String cut(String message) {
+        int most = JoinMessage.MAX_MESSAGE_CHARS;
+        return message.length() <= most ? message : message.substring(0, most - 3) + "...";
     }
 
-    private static List<Problem> findings(JsonObject in) throws Malformed {
+    private static List<Problem> problems(StrictJson in) throws Malformed {
         List<Problem> all = new ArrayList<>();
-        for (JsonObject each : in.objects("findings", MAX_FINDINGS)) {
+        for (StrictJson each : in.objects("findings", MAX_PROBLEMS)) {
             Problem.Code code = constant(Problem.Code.class, each.string("kind", 64), Problem.Code.OTHER);
-            String message = readable(each.string("sentence", JoinMessage.MAX_SENTENCE_CHARS));
+            String message = readable(each.string("sentence", JoinMessage.MAX_MESSAGE_CHARS));
             all.add(each.isTrue("blocks") ? Problem.error(code, message) : Problem.warning(code, message));
         }
         return all;
     }
 
-    private static JsonObject plan(ProbePlan plan) {
+    private static StrictJson plan(ProbePlan plan) {
         TreeMap<Integer, String> ports = new TreeMap<>();
         plan.ports().forEach((link, port) -> ports.put(link, port.toString()));
-        return new JsonObject()
+        return new StrictJson()
                 .with("key", base64(plan.key()))
                 .withByLink("ports", ports)
                 .withObjects(
                         "members",
                         plan.members().stream()
-                                .map(each -> new JsonObject()
+                                .map(each -> new StrictJson()
                                         .with("name", each.name())
                                         .with("id", each.nodeId())
                                         .withByLink("addresses", each.addresses()))
                                 .toList());
     }
 
-    private static Optional<ProbePlan> plan(JsonObject in) throws Malformed {
-        Optional<JsonObject> plan = in.optionalObject("plan");
+    private static Optional<ProbePlan> plan(StrictJson in) throws Malformed {
+        Optional<StrictJson> plan = in.optionalObject("plan");
         if (plan.isEmpty()) return Optional.empty();
         Secret key = secret(plan.get(), "key", KEY_CHARS);
         if (key.length() != ProbePlan.KEY_BYTES) throw new Malformed("the field key is invalid");
@@ -280,7 +280,7 @@ public final class JoinMessageCodec {
             ports.put(port.getKey(), Integer.parseInt(port.getValue()));
         }
         List<ProbePlan.Member> members = new ArrayList<>();
-        for (JsonObject each : plan.get().objects("members", ClusterConfig.MAX_NODES))
+        for (StrictJson each : plan.get().objects("members", ClusterConfig.MAX_NODES))
             members.add(new ProbePlan.Member(
                     each.string("name", NAME_CHARS),
                     (int) each.number("id", 1, MAX_ID),
@@ -288,8 +288,8 @@ public final class JoinMessageCodec {
         return Optional.of(new ProbePlan(key, ports, members));
     }
 
-    private static JsonObject report(ProbeReport report) {
-        return new JsonObject()
+    private static StrictJson report(ProbeReport report) {
+        return new StrictJson()
                 .with("node", report.node())
                 .with("link", report.link())
                 .with("forward", report.forward())
@@ -298,9 +298,9 @@ public final class JoinMessageCodec {
                 .with("largest", report.largestBytes());
     }
 
-    private static List<ProbeReport> reports(JsonObject in) throws Malformed {
+    private static List<ProbeReport> reports(StrictJson in) throws Malformed {
         List<ProbeReport> all = new ArrayList<>();
-        for (JsonObject each : in.objects("unusable", MAX_REPORTS))
+        for (StrictJson each : in.objects("unusable", MAX_REPORTS))
             all.add(new ProbeReport(
                     each.string("node", NAME_CHARS),
                     (int) each.number("link", 0, LinkConfig.MAX_LINKS - 1),
@@ -311,7 +311,7 @@ public final class JoinMessageCodec {
         return all;
     }
 
-    private static JoinMessage.Admitted admitted(JsonObject in) throws Malformed {
+    private static JoinMessage.Admitted admitted(StrictJson in) throws Malformed {
         return new JoinMessage.Admitted(
                 in.string("conf", CONF_CHARS),
                 secret(in, "key", KEY_CHARS),
@@ -319,16 +319,16 @@ public final class JoinMessageCodec {
                 secret(in, "authorityKey", PEM_CHARS),
                 in.string("certificate", PEM_CHARS),
                 members(in),
-                in.strings("warnings", MAX_WARNINGS, JoinMessage.MAX_SENTENCE_CHARS).stream()
+                in.strings("warnings", MAX_WARNINGS, JoinMessage.MAX_MESSAGE_CHARS).stream()
                         .map(JoinMessageCodec::readable)
                         .toList());
     }
 
-    private static JsonObject members(JsonObject out, List<MemberAddress> members) {
+    private static StrictJson members(StrictJson out, List<MemberAddress> members) {
         return out.withObjects(
                 "members",
                 members.stream()
-                        .map(each -> new JsonObject()
+                        .map(each -> new StrictJson()
                                 .with("name", each.name())
                                 .with("fingerprint", each.fingerprint())
                                 .withStrings("addresses", each.addresses()))
@@ -336,9 +336,9 @@ public final class JoinMessageCodec {
     }
 
     /** Reads the members that {@link #withMembers} has written. */
-    public static List<MemberAddress> members(JsonObject in) throws Malformed {
+    public static List<MemberAddress> members(StrictJson in) throws Malformed {
         List<MemberAddress> all = new ArrayList<>();
-        for (JsonObject each : in.objects("members", JoinMessage.Admitted.MAX_MEMBERS))
+        for (StrictJson each : in.objects("members", JoinMessage.Admitted.MAX_MEMBERS))
             all.add(new MemberAddress(
                     each.string("name", NAME_CHARS),
                     each.string("fingerprint", NAME_CHARS),
@@ -347,7 +347,7 @@ public final class JoinMessageCodec {
     }
 
     /** Writes members into {@code out}, in the same form as messages. */
-    public static JsonObject withMembers(JsonObject out, List<MemberAddress> members) {
+    public static StrictJson withMembers(StrictJson out, List<MemberAddress> members) {
         return members(out, members);
     }
 
@@ -360,7 +360,7 @@ public final class JoinMessageCodec {
         }
     }
 
-    private static Secret secret(JsonObject in, String name, int maxChars) throws Malformed {
+    private static Secret secret(StrictJson in, String name, int maxChars) throws Malformed {
         try {
             return Secret.of(Base64.getDecoder().decode(in.string(name, maxChars)));
         } catch (IllegalArgumentException wrong) {

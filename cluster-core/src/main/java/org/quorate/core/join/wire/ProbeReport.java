@@ -20,7 +20,7 @@ public record ProbeReport(String node, int link, boolean forward, boolean back, 
     }
 
     /** Describes the problem of the link and its remedy. */
-    public String sentence() {
+    public String message() {
         String what = "link " + link + " to " + node + " ";
         if (!forward && !back)
             return what + "carries no packets in either direction; check the cable, network and firewalls";

@@ -15,8 +15,8 @@ import org.quorate.GroupMember;
 import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
-import org.quorate.core.json.JsonObject;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /**
  * Exchanges the attributes of the members in a group of their own, as JSON objects of strings: each node sends its own
@@ -102,7 +102,7 @@ public final class MemberAttributes implements GroupHandle.LoopListener {
 
     private static byte[] encode(Map<String, String> attributes) {
         int bytes = 0;
-        JsonObject message = new JsonObject();
+        StrictJson message = new StrictJson();
         for (Map.Entry<String, String> each : attributes.entrySet()) {
             String name = each.getKey();
             if (name.isEmpty() || name.length() > MAX_NAME_CHARS)
@@ -152,7 +152,7 @@ public final class MemberAttributes implements GroupHandle.LoopListener {
             }
         }
         try {
-            JsonObject message = JsonObject.parse(payload, MAX_MESSAGE_BYTES);
+            StrictJson message = StrictJson.parse(payload, MAX_MESSAGE_BYTES);
             Map<String, String> attributes = new TreeMap<>();
             for (String name : message.names()) attributes.put(name, message.string(name, Member.MAX_ATTRIBUTE_BYTES));
             received.accept(sender.node(), Map.copyOf(attributes));

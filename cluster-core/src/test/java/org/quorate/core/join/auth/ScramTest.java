@@ -18,7 +18,7 @@ import org.quorate.core.join.wire.JoinMessage.Accepted;
 import org.quorate.core.join.wire.JoinMessage.Challenge;
 import org.quorate.core.join.wire.JoinMessage.Proof;
 import org.quorate.core.join.wire.JoinMessage.Start;
-import org.quorate.core.json.JsonObject;
+import org.quorate.core.json.StrictJson;
 
 /** Proofs are those of the RFC, and are good for one credential, one certificate and one conversation only. */
 class ScramTest {
@@ -142,7 +142,7 @@ class ScramTest {
     @Test
     void whatIsKeptIsNotTheSecret() {
         Verifier verifier = Verifier.of("long enough".toCharArray(), 600_000, random);
-        String text = new String(verifier.into(new JsonObject()).text(), StandardCharsets.UTF_8);
+        String text = new String(verifier.into(new StrictJson()).text(), StandardCharsets.UTF_8);
         assertThat(text).doesNotContain("long enough");
         assertThat(verifier.toString()).isEqualTo("verifier with 600000 iterations");
         assertThat(Arrays.asList(text.split("\""))).contains("storedKey", "serverKey", "salt", "iterations");

@@ -118,9 +118,9 @@ class ClusterProbesTest {
             for (ProbeReport report : reports) {
                 if (report.node().equals("n3")) {
                     assertThat(report.forward() || report.back()).isFalse();
-                    assertThat(report.sentence()).contains("carries no packets in either direction");
+                    assertThat(report.message()).contains("carries no packets in either direction");
                 } else {
-                    assertThat(report.isGood()).as(report.sentence()).isTrue();
+                    assertThat(report.isGood()).as(report.message()).isTrue();
                     assertThat(report.largestBytes()).isEqualTo(1472);
                     assertThat(report.rttMicros()).isNotNegative();
                 }

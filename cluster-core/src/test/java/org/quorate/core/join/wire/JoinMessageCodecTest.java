@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.config.Problem;
-import org.quorate.core.json.JsonObject.Malformed;
+import org.quorate.core.json.StrictJson.Malformed;
 
 /** Messages of a join come back as they were sent; what is none is refused without being quoted; the largest cluster fits. */
 class JoinMessageCodecTest {
@@ -20,7 +20,7 @@ class JoinMessageCodecTest {
         TreeMap<Integer, String> links = new TreeMap<>();
         links.put(0, "10.77.0.2");
         links.put(7, "fd77::2");
-        JoinRequest request = new JoinRequest(
+        Applicant request = new Applicant(
                 "pear", "pear.garden.org", "MIIB", links, "", OptionalInt.of(7), OptionalInt.of(0), 1, "0.1", true);
         List<Problem> findings = List.of(
                 Problem.of(Problem.Code.NAME_IN_USE, true, "it is \"taken\" – ü"),
@@ -77,7 +77,7 @@ class JoinMessageCodecTest {
                 .isEqualTo(JoinMessage.Refused.of(JoinRefusal.OTHER, "no"));
         JoinMessage.Checked checked = (JoinMessage.Checked)
                 decode("{\"is\":\"checked\",\"findings\":[{\"kind\":\"odd\",\"blocks\":true,\"sentence\":\"s\"}]}");
-        assertThat(checked.findings()).containsExactly(Problem.error(Problem.Code.OTHER, "s"));
+        assertThat(checked.problems()).containsExactly(Problem.error(Problem.Code.OTHER, "s"));
     }
 
     @Test

@@ -85,7 +85,7 @@ class CreatedClusterTest {
                 false);
         NodeAddition.Outcome outcome =
                 NodeAddition.of(ConfFile.read(data.resolve("corosync.conf")).tree(), pear, CreatedClusterTest::digits);
-        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.problems()).isEmpty();
         String text = ConfWriter.text(outcome.fileOrRefusal());
         assertThat(text).contains("config_version: 2\n", "nodeid: 2\n");
         Files.writeString(data.resolve("corosync.conf"), text);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * KiB by default, 8 levels, 20,000 values. Duplicate fields, null and fractions are refused. Error messages quote no
  * values, which may be secret. Not thread-safe while fields are added.
  */
-public final class JsonObject {
+public final class StrictJson {
     /** Default limit for the length of a text in bytes. */
     public static final int MAX_BYTES = 256 * 1024;
 
@@ -50,29 +50,29 @@ public final class JsonObject {
     private final Map<String, Object> fields = new TreeMap<>();
 
     /** Creates an empty object. */
-    public JsonObject() {}
+    public StrictJson() {}
 
     /** The text or a field is invalid. The message names the problem. */
     public static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 
-        public Malformed(String sentence) {
-            super(sentence);
+        public Malformed(String message) {
+            super(message);
         }
     }
 
     /** Parses a text in UTF-8. */
-    public static JsonObject parse(byte[] text) throws Malformed {
+    public static StrictJson parse(byte[] text) throws Malformed {
         return parse(text, MAX_BYTES);
     }
 
     /** Parses a text in UTF-8 of at most {@code maxBytes}. */
-    public static JsonObject parse(byte[] text, int maxBytes) throws Malformed {
+    public static StrictJson parse(byte[] text, int maxBytes) throws Malformed {
         return parse(text, maxBytes, MAX_VALUES);
     }
 
     /** Parses a text in UTF-8 of at most {@code maxBytes} with at most {@code maxValues} values. */
-    public static JsonObject parse(byte[] text, int maxBytes, int maxValues) throws Malformed {
+    public static StrictJson parse(byte[] text, int maxBytes, int maxValues) throws Malformed {
         if (text.length > maxBytes)
             throw new Malformed("the JSON text has " + text.length + " bytes; at most " + maxBytes + " are allowed");
         // Decoded here, because the library also accepts other encodings.
@@ -87,7 +87,7 @@ public final class JsonObject {
         }
         try (JsonParser in = FACTORY.createParser(characters)) {
             if (in.nextToken() != JsonToken.START_OBJECT) throw new Malformed("the text is not a JSON object");
-            JsonObject read = new Reading(maxValues).object(in);
+            StrictJson read = new Reading(maxValues).object(in);
             if (in.nextToken() != null) throw new Malformed("additional text after the JSON object");
             return read;
         } catch (JsonProcessingException wrong) {
@@ -111,37 +111,37 @@ public final class JsonObject {
     }
 
     /** Sets a field. */
-    public JsonObject with(String name, String value) {
+    public StrictJson with(String name, String value) {
         fields.put(name, value);
         return this;
     }
 
     /** Sets a field. */
-    public JsonObject with(String name, long value) {
+    public StrictJson with(String name, long value) {
         fields.put(name, value);
         return this;
     }
 
     /** Sets a field. */
-    public JsonObject with(String name, boolean value) {
+    public StrictJson with(String name, boolean value) {
         fields.put(name, value);
         return this;
     }
 
     /** Sets a field. */
-    public JsonObject with(String name, JsonObject value) {
+    public StrictJson with(String name, StrictJson value) {
         fields.put(name, value);
         return this;
     }
 
     /** Sets a field to a list of strings. */
-    public JsonObject withStrings(String name, List<String> values) {
+    public StrictJson withStrings(String name, List<String> values) {
         fields.put(name, List.copyOf(values));
         return this;
     }
 
     /** Sets a field to a list of objects. */
-    public JsonObject withObjects(String name, List<JsonObject> values) {
+    public StrictJson withObjects(String name, List<StrictJson> values) {
         fields.put(name, List.copyOf(values));
         return this;
     }
@@ -187,13 +187,13 @@ public final class JsonObject {
     }
 
     /** Returns a required object. */
-    public JsonObject object(String name) throws Malformed {
-        if (!(fields.get(name) instanceof JsonObject value)) throw wrong(name);
+    public StrictJson object(String name) throws Malformed {
+        if (!(fields.get(name) instanceof StrictJson value)) throw wrong(name);
         return value;
     }
 
     /** Returns an optional object. */
-    public Optional<JsonObject> optionalObject(String name) throws Malformed {
+    public Optional<StrictJson> optionalObject(String name) throws Malformed {
         return has(name) ? Optional.of(object(name)) : Optional.empty();
     }
 
@@ -208,10 +208,10 @@ public final class JsonObject {
     }
 
     /** Returns a list of objects, empty if it is missing. */
-    public List<JsonObject> objects(String name, int mostValues) throws Malformed {
-        List<JsonObject> all = new ArrayList<>();
+    public List<StrictJson> objects(String name, int mostValues) throws Malformed {
+        List<StrictJson> all = new ArrayList<>();
         for (Object each : list(name, mostValues)) {
-            if (!(each instanceof JsonObject value)) throw wrong(name);
+            if (!(each instanceof StrictJson value)) throw wrong(name);
             all.add(value);
         }
         return all;
@@ -221,7 +221,7 @@ public final class JsonObject {
     public SortedMap<Integer, String> byLink(String name, int maxChars) throws Malformed {
         TreeMap<Integer, String> all = new TreeMap<>();
         if (!has(name)) return all;
-        JsonObject inner = object(name);
+        StrictJson inner = object(name);
         for (String link : inner.names()) {
             if (!link.matches("[0-7]")) throw wrong(name);
             all.put(link.charAt(0) - '0', inner.string(link, maxChars));
@@ -230,8 +230,8 @@ public final class JsonObject {
     }
 
     /** Sets a field to an object whose names are link numbers. */
-    public JsonObject withByLink(String name, SortedMap<Integer, String> values) {
-        JsonObject inner = new JsonObject();
+    public StrictJson withByLink(String name, SortedMap<Integer, String> values) {
+        StrictJson inner = new StrictJson();
         values.forEach((link, value) -> inner.with(link.toString(), value));
         return with(name, inner);
     }
@@ -254,7 +254,7 @@ public final class JsonObject {
             out.writeStartArray();
             for (Object each : list) write(out, each);
             out.writeEndArray();
-        } else if (value instanceof JsonObject object) {
+        } else if (value instanceof StrictJson object) {
             out.writeStartObject();
             for (Map.Entry<String, Object> field : object.fields.entrySet()) {
                 out.writeFieldName(field.getKey());
@@ -279,8 +279,8 @@ public final class JsonObject {
             this.maxValues = maxValues;
         }
 
-        JsonObject object(JsonParser in) throws IOException, Malformed {
-            JsonObject read = new JsonObject();
+        StrictJson object(JsonParser in) throws IOException, Malformed {
+            StrictJson read = new StrictJson();
             while (in.nextToken() == JsonToken.FIELD_NAME) {
                 String name = in.currentName();
                 @Nullable Object value = value(in, in.nextToken());
@@ -323,7 +323,7 @@ public final class JsonObject {
     }
 
     /** Returns this object, unless its {@link #format} is newer than {@code known}. */
-    public JsonObject upToFormat(int known) throws Malformed {
+    public StrictJson upToFormat(int known) throws Malformed {
         if (format() > known)
             throw new Malformed("it has format " + format() + ", but this version of Quorate reads up to format "
                     + known + "; upgrade this node");

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param software the version of the software
  * @param force whether to replace an existing node of this name with the same ID and votes
  */
-public record JoinRequest(
+public record Applicant(
         String name,
         String hostName,
         String certificateRequest,
@@ -30,19 +30,19 @@ public record JoinRequest(
         int api,
         String software,
         boolean force) {
-    public JoinRequest {
+    public Applicant {
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
     }
 
     /** Returns the same request as another attempt of a node that is listed already, which keeps its votes. */
-    public JoinRequest again() {
-        return new JoinRequest(
+    public Applicant again() {
+        return new Applicant(
                 name, hostName, certificateRequest, links, address, nodeId, OptionalInt.empty(), api, software, true);
     }
 
     /** Returns a copy with another value of {@code force}. */
-    public JoinRequest withForce(boolean replaces) {
-        return new JoinRequest(
+    public Applicant withForce(boolean replaces) {
+        return new Applicant(
                 name, hostName, certificateRequest, links, address, nodeId, votes, api, software, replaces);
     }
 }
