@@ -347,6 +347,16 @@
       </modules>
     </profile>
     <profile>
+      <!-- while you work: the tests of the library and the extensions, without system tests and checks of the sources -->
+      <id>quick</id>
+      <properties>
+        <checks.arg>-XDquick</checks.arg>
+        <tests.checks.arg>-XDquick</tests.checks.arg>
+        <spotless.check.skip>true</spotless.check.skip>
+        <maven.source.skip>true</maven.source.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- adds the Javadoc jars -->
       <id>release</id>
       <build>

@@ -41,7 +41,7 @@ class DocumentedCommandsTest {
     private static final Path ROOT = Project.ROOT;
     private static final long LIMIT_SECONDS = 240;
     private static final Set<String> GOALS = Set.of("test", "package", "verify", "install", "spotless:apply");
-    private static final Set<String> OPTIONS = Set.of("-q", "-B", "-am", "-Prelease");
+    private static final Set<String> OPTIONS = Set.of("-q", "-B", "-am", "-Prelease", "-Pquick");
     /** Properties of Maven's plug-ins. */
     private static final Set<String> PLUGIN_PROPERTIES = Set.of("test", "skipTests", "surefire.failIfNoSpecifiedTests");
 
@@ -256,7 +256,9 @@ class DocumentedCommandsTest {
                         + Main.class.getName() + " \"$@\"\n");
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
         Path measure = folder.resolve("examples/measure");
-        Files.writeString(measure, "#!/bin/sh\nexec '" + Project.EXAMPLES.resolve("measure") + "' \"$@\"\n");
+        Files.writeString(
+                measure,
+                "#!/bin/sh\nunset QUORATE_CLASS_PATH\nexec '" + Project.EXAMPLES.resolve("measure") + "' \"$@\"\n");
         Files.setPosixFilePermissions(measure, PosixFilePermissions.fromString("rwx------"));
         Files.createDirectory(folder.resolve("home"));
     }
