@@ -189,7 +189,8 @@ class ConsoleBrowserTest {
             cluster.partition(1);
             browser.sees("This is the last known state, of", "was last on node-3")
                     .isAccessible();
-            browser.press("Overview").press("Lower expected votes…").sees("The store stays read-only");
+            browser.press("Overview").sees("then let the store continue");
+            browser.press("Lower expected votes…").sees("The store stays read-only");
             browser.type("typed", "they are off").press("Lower expected votes");
             browser.sees("How to make the store writable", "Start or reconnect node-2, node-3")
                     .isAccessible();
@@ -202,7 +203,7 @@ class ConsoleBrowserTest {
                     .press("Continue the store")
                     .sees("exactly");
             browser.type("typed", "their data is lost").press("Continue the store");
-            browser.sees("Quorate", "The store is writable");
+            browser.sees("Quorate").press("Activity").sees("The store is writable");
         }
     }
 
