@@ -27,7 +27,7 @@ import org.quorate.core.pki.Pem;
 /**
  * Creates the certificates that a node's directory lacks, or renews the node's certificate. Existing keys are kept. A
  * cluster of one node gets a new authority if it has none or if the authority is about to expire; a larger cluster only
- * with {@code --force}. The node may run meanwhile. Source: pvecm.md 12.2.
+ * with {@code --force}. The node may run meanwhile. Source: pvecm.md 11.2.
  */
 public final class CertificateUpdate {
     private final Path directory;

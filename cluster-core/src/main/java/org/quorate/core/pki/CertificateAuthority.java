@@ -40,7 +40,7 @@ import org.quorate.ClusterException.Code;
  *
  * <p>Rule: the authority's certificate is valid for 3650 days. A node's certificate is valid for 730 days, but expires
  * at least two days before the authority's. Both are valid from the day before, for clocks that are behind. In its last
- * 14 days, an authority signs nothing. Source: pvecm.md 12. Differs: EC instead of RSA; random serial numbers; the
+ * 14 days, an authority signs nothing. Source: pvecm.md 11. Differs: EC instead of RSA; random serial numbers; the
  * node's name without addresses, because nodes recognize certificates by their key and show them to everyone who
  * connects. Nodes also use their certificate as clients, and for key agreement to open sealed keys.
  */
