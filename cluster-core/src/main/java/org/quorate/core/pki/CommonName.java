@@ -15,7 +15,7 @@ public final class CommonName {
     private CommonName() {}
 
     /**
-     * Returns the common name of the subject; empty if there is none. That of a node needs no Bouncy Castle: the JVM
+     * Returns the common name of the subject; empty if there is none. A node's name needs no Bouncy Castle: the JVM
      * would check the signature of its jar at each start.
      */
     public static String of(X509Certificate certificate) {

@@ -31,8 +31,8 @@ import org.quorate.core.store.tree.TreeLimits;
 
 /**
  * The tables with the state of the replica, which pmxcfs ignores: {@code quorate_state} with one row, and {@code
- * quorate_log} with the log. Each row has a checksum. That of the state also covers what no other one does: the length of
- * the log, the root of the tree, and the definitions of the tables.
+ * quorate_log} with the log. Each row has a checksum. The state's checksum also covers the length of the log, the
+ * root of the tree, and the definitions of the tables.
  */
 final class ReplicaTables {
     private static final String CREATE_STATE = """

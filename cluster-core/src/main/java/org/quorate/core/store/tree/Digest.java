@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A digest of 256 bits, which can be added and subtracted. That of an entry is its SHA-256. That of a tree is the sum
+ * A digest of 256 bits, which can be added and subtracted. An entry's digest is its SHA-256. A tree's is the sum
  * over its entries, so a change costs one hash for each entry that it touches.
  *
  * @param a the highest 64 bits

@@ -79,7 +79,7 @@ public final class TreeEntry implements StoreEntry {
 
     /**
      * Returns the id of the node that last changed this entry, unsigned. In files of pmxcfs it can be 0 or too large.
-     * That of a directory that goes with its last ephemeral value also has its highest bit set.
+     * For a directory that goes with its last ephemeral value, the highest bit is also set.
      */
     public int writerId() {
         return inode.writer;
