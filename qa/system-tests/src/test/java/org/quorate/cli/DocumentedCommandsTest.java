@@ -41,7 +41,7 @@ class DocumentedCommandsTest {
     private static final Path ROOT = Project.ROOT;
     private static final long LIMIT_SECONDS = 240;
     private static final Set<String> GOALS = Set.of("test", "package", "verify", "install", "spotless:apply");
-    private static final Set<String> OPTIONS = Set.of("-q", "-B", "-am", "-Prelease", "-Pquick");
+    private static final Set<String> OPTIONS = Set.of("-q", "-B", "-am", "-Prelease", "-Pquick", "-Pbenchmarks");
     /** Properties of Maven's plug-ins. */
     private static final Set<String> PLUGIN_PROPERTIES = Set.of("test", "skipTests", "surefire.failIfNoSpecifiedTests");
 
@@ -192,20 +192,33 @@ class DocumentedCommandsTest {
                 .toList();
     }
 
+    private static List<Path> testSources(List<String> modules) throws IOException {
+        List<Path> tests = new ArrayList<>();
+        for (String module : modules) {
+            Path sources = ROOT.resolve(module).resolve("src/test/java");
+            if (!Files.isDirectory(sources)) continue;
+            try (Stream<Path> files = Files.walk(sources)) {
+                files.filter(file -> file.toString().endsWith(".java")).forEach(tests::add);
+            }
+        }
+        return tests;
+    }
+
     private static void checkProperty(DocumentedCommand command, String property, String pom, List<String> wrong)
             throws IOException {
         String name = property.replaceFirst("=.*", "");
         String value = property.substring(Math.min(property.length(), name.length() + 1));
         if (!PLUGIN_PROPERTIES.contains(name) && !pom.contains("${" + name + "}"))
             wrong.add(command + ": no property " + name);
-        List<Path> tests = new ArrayList<>();
-        for (String module : modules(pom)) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
-                files.filter(file -> file.toString().endsWith(".java")).forEach(tests::add);
-            }
+        List<Path> tests = testSources(modules(pom));
+        if (name.equals("test")) {
+            int selection = command.words().indexOf("-pl");
+            List<String> selected = selection < 0
+                    ? modules(pom)
+                    : List.of(command.words().get(selection + 1).split(","));
+            if (testSources(selected).stream().noneMatch(file -> file.endsWith(value + ".java")))
+                wrong.add(command + ": no test " + value + " in " + selected);
         }
-        if (name.equals("test") && tests.stream().noneMatch(file -> file.endsWith(value + ".java")))
-            wrong.add(command + ": no test " + value);
         if (!name.equals("tests.argLine")) return;
         for (String option : value.split(" ")) {
             if (!option.startsWith("-D")) continue;
