@@ -16,6 +16,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.Roster;
 import org.quorate.core.join.client.JoinFailure;
 import org.quorate.core.join.client.JoinRecord;
 import org.quorate.core.join.client.JoinTimes;
@@ -23,7 +24,6 @@ import org.quorate.core.join.client.RenewClient;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.reconfig.ChangeFiles;
-import org.quorate.core.reconfig.Roster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -36,6 +36,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
+import org.quorate.core.files.Roster;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Purpose;

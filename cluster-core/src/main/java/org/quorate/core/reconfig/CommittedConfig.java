@@ -6,6 +6,8 @@ import org.quorate.NodeId;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
+import org.quorate.core.files.Digests;
+import org.quorate.core.files.Roster;
 
 /**
  * The configuration that all nodes share, as it is in the store. Every change replaces the roster, so its version in

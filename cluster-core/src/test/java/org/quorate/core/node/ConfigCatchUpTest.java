@@ -30,6 +30,7 @@ import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
+import org.quorate.core.files.Roster;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
 import org.quorate.core.join.server.Admission;
@@ -39,7 +40,6 @@ import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.reconfig.ChangeFiles;
-import org.quorate.core.reconfig.Roster;
 import org.quorate.core.system.SystemHost;
 
 /** What a node puts into its folder when the others have changed something while it was away. */

@@ -47,6 +47,7 @@ import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
+import org.quorate.core.files.Roster;
 import org.quorate.core.node.FixedAdministration;
 import org.quorate.core.node.NodeCluster;
 import org.quorate.core.runtime.EmbeddedClusterManager;

@@ -10,6 +10,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.quorate.core.files.Roster;
+import org.quorate.core.files.SealedDevice;
 import org.quorate.core.formats.Samples;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 

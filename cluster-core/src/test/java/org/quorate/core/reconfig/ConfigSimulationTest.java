@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.NodeDirectories;
+import org.quorate.core.files.Roster;
 import org.quorate.core.join.MemoryFolders;
 import org.quorate.core.reconfig.SimulatedConfigs.Sabotage;
 

@@ -38,6 +38,7 @@ import org.quorate.Progress;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.NodeAddition;
+import org.quorate.core.files.Digests;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;

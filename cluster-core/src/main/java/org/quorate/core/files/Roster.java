@@ -1,4 +1,4 @@
-package org.quorate.core.reconfig;
+package org.quorate.core.files;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
-import org.quorate.core.files.FileFormat;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
@@ -69,7 +68,7 @@ public record Roster(
         }
 
         /** Returns a copy with other pending votes. */
-        Entry withPendingVotes(OptionalInt votes) {
+        public Entry withPendingVotes(OptionalInt votes) {
             return new Entry(name, fingerprint, pem, votes);
         }
     }
@@ -116,25 +115,25 @@ public record Roster(
     }
 
     /** Returns a copy without the node, whose id can be given again. */
-    Roster forgetting(int id) {
+    public Roster forgetting(int id) {
         TreeMap<Integer, Entry> changed = new TreeMap<>(nodes);
         changed.remove(id);
         return new Roster(configVersion, digest, revision, changed, retiredIds, revoked, device);
     }
 
     /** Returns a copy in which the node has been in the ring. */
-    Roster arrived(int id) {
+    public Roster arrived(int id) {
         Entry entry = nodes.get(id);
         return entry == null ? this : with(id, entry.withPendingVotes(OptionalInt.empty()));
     }
 
     /** Returns a copy with other certificates for the quorum device. */
-    Roster withDevice(Optional<SealedDevice> sealed) {
+    public Roster withDevice(Optional<SealedDevice> sealed) {
         return new Roster(configVersion, digest, revision, nodes, retiredIds, revoked, sealed);
     }
 
     /** Returns the certificates of all nodes in PEM. */
-    List<String> certificates() {
+    public List<String> certificates() {
         return nodes.values().stream().map(Entry::pem).toList();
     }
 

@@ -1,4 +1,4 @@
-package org.quorate.core.reconfig;
+package org.quorate.core.files;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.core.files.DeviceCertificates;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.Identity;
@@ -30,7 +28,7 @@ public record SealedDevice(String authority, String certificate, String envelope
     private static final int MAX_CHARS = 256 * 1024;
 
     /** Encrypts the key for {@code nodes}, which are certificates in PEM. */
-    static SealedDevice of(DeviceCertificates device, List<String> nodes, SecureRandom random) {
+    public static SealedDevice of(DeviceCertificates device, List<String> nodes, SecureRandom random) {
         byte[] key = Pem.of(device.key());
         try {
             return new SealedDevice(
@@ -43,7 +41,7 @@ public record SealedDevice(String authority, String certificate, String envelope
     }
 
     /** Decrypts the key. Throws a {@link ClusterException} if it is damaged or was not sealed for {@code own}. */
-    DeviceCertificates open(Identity own) {
+    public DeviceCertificates open(Identity own) {
         try {
             return DeviceCertificates.parse(
                     authority.getBytes(US_ASCII),
@@ -55,7 +53,7 @@ public record SealedDevice(String authority, String certificate, String envelope
     }
 
     /** Returns these certificates if {@code directory} has them. A node with a new key cannot {@link #open} them. */
-    Optional<DeviceCertificates> copyIn(Path directory) {
+    public Optional<DeviceCertificates> copyIn(Path directory) {
         try {
             return Optional.of(DeviceCertificates.read(directory))
                     .filter(copy -> Pem.string(copy.certificate()).equals(certificate)

@@ -1,4 +1,4 @@
-package org.quorate.core.reconfig;
+package org.quorate.core.files;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
