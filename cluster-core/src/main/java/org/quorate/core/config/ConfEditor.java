@@ -53,12 +53,12 @@ public final class ConfEditor {
             ConfVersion.raised(base.tree());
         } catch (ClusterException wrong) {
             draft.found(Code.BASE_INVALID, "the current configuration is invalid: " + wrong.getMessage());
-            return new EditedConf(null, 0, draft.problems());
+            return new EditedConf(null, draft.problems());
         }
         if (edit instanceof ConfEdit.AddNode add) addNode(add);
         else apply(edit);
         new DeviceEdits(draft).check(edit);
-        if (draft.isBlocked()) return new EditedConf(null, 0, draft.problems());
+        if (draft.isBlocked()) return new EditedConf(null, draft.problems());
         boolean isMoreThanText = edit instanceof ConfEdit.RotateKey || edit instanceof ConfEdit.AddNode;
         if (!isMoreThanText && isAsBefore())
             draft.found(Code.NOTHING_CHANGES, "nothing would change: the configuration already has these values");
@@ -215,19 +215,19 @@ public final class ConfEditor {
     }
 
     private EditedConf checked() {
-        if (draft.isBlocked()) return new EditedConf(null, 0, draft.problems());
+        if (draft.isBlocked()) return new EditedConf(null, draft.problems());
         try {
             String text = ConfWriter.text(ConfVersion.raised(draft.file()));
             CorosyncConf result = CorosyncConf.parse(text, NAME);
-            long version = result.toClusterConfig().configVersion();
+            result.toClusterConfig();
             for (Problem each : AdditionCheck.problems(result.tree(), draft.book()))
                 if (each.isError()) draft.found(Code.RESULT_INVALID, NAME + ": " + each.message());
             return draft.isBlocked()
-                    ? new EditedConf(null, 0, draft.problems())
-                    : new EditedConf(text, version, draft.problems());
+                    ? new EditedConf(null, draft.problems())
+                    : new EditedConf(result, draft.problems());
         } catch (ClusterException wrong) {
             draft.found(Code.RESULT_INVALID, String.valueOf(wrong.getMessage()));
-            return new EditedConf(null, 0, draft.problems());
+            return new EditedConf(null, draft.problems());
         }
     }
 
@@ -250,11 +250,11 @@ public final class ConfEditor {
                 draft.found(
                         Code.RESULT_INVALID, "the text contains the key, which other users could read; use a key file");
             return draft.isBlocked()
-                    ? new EditedConf(null, 0, draft.problems())
-                    : new EditedConf(whole.text(), version, draft.problems());
+                    ? new EditedConf(null, draft.problems())
+                    : new EditedConf(result, draft.problems());
         } catch (ClusterException wrong) {
             draft.found(Code.RESULT_INVALID, String.valueOf(wrong.getMessage()));
-            return new EditedConf(null, 0, draft.problems());
+            return new EditedConf(null, draft.problems());
         }
     }
 }

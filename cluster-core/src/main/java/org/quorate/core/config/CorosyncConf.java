@@ -14,8 +14,8 @@ import org.quorate.NodeId;
 import org.quorate.core.config.ConfSection.ConfKey;
 
 /**
- * A parsed and checked corosync.conf: an immutable tree that keeps unknown keys, and the {@link ClusterConfig} that
- * follows from it. Thread-safe.
+ * A parsed and checked corosync.conf: its text, an immutable tree that keeps unknown keys, and the
+ * {@link ClusterConfig} that follows from it. Thread-safe.
  * <pre>{@code
  * CorosyncConf conf = ConfFile.read(Path.of("/etc/corosync/corosync.conf"));
  * conf.warnings().forEach(System.err::println);
@@ -34,15 +34,20 @@ public final class CorosyncConf {
 
     private static final Path DEFAULT_KEY_FILE = Path.of("/etc/corosync/authkey");
 
+    private final String text;
     private final String sourceName;
     private final @Nullable Path directory;
     private final ConfSection tree;
     private final List<String> warnings;
     private final ConfValues totem;
 
+    /** Translated on first use, because a file that parses can still be contradictory. */
+    private volatile @Nullable ClusterConfig config;
+
     private CorosyncConf(String text, String sourceName, @Nullable Path directory) {
         ConfParser.checkSize(text.length(), sourceName);
         ConfErrors errors = new ConfErrors(sourceName);
+        this.text = text;
         this.sourceName = sourceName;
         this.directory = directory;
         this.tree = ConfParser.parse(text, errors);
@@ -75,6 +80,11 @@ public final class CorosyncConf {
         return directory == null ? Optional.empty() : Optional.of(Path.of(sourceName));
     }
 
+    /** Returns the text that was parsed. It may contain the key. */
+    public String text() {
+        return text;
+    }
+
     /** Returns the whole content. */
     public ConfSection tree() {
         return tree;
@@ -92,7 +102,12 @@ public final class CorosyncConf {
      * @throws ClusterException if keys are missing or contradictory
      */
     public ClusterConfig toClusterConfig() {
-        return new ConfTranslation(sourceName, tree).config();
+        ClusterConfig translated = config;
+        if (translated == null) {
+            translated = new ConfTranslation(sourceName, tree).config();
+            config = translated;
+        }
+        return translated;
     }
 
     /**

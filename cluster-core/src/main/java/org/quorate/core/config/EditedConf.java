@@ -9,11 +9,10 @@ import org.quorate.ClusterException.Code;
 /**
  * The result of editing a configuration.
  *
- * @param text the new corosync.conf; null if a problem prevents it
- * @param version its {@code config_version}; 0 if a problem prevents it
+ * @param conf the new corosync.conf; null if a problem prevents it
  * @param problems all problems
  */
-public record EditedConf(@Nullable String text, long version, List<Problem> problems) {
+public record EditedConf(@Nullable CorosyncConf conf, List<Problem> problems) {
     public EditedConf {
         problems = List.copyOf(problems);
     }
@@ -31,7 +30,7 @@ public record EditedConf(@Nullable String text, long version, List<Problem> prob
      * none.
      */
     public String textOrRefusal() {
-        if (text != null) return text;
+        if (conf != null) return conf.text();
         throw new ClusterException(
                 Code.REFUSED,
                 problems.stream()

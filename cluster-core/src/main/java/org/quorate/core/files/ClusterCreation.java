@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.ConfWriter;
+import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.pki.CertificateAuthority;
@@ -165,7 +166,7 @@ public final class ClusterCreation {
         clusterFiles.writeCertificate(Pem.of(certificate));
 
         progress.accept("writing the configuration");
-        clusterFiles.writeConf(text);
+        clusterFiles.writeConf(CorosyncConf.parse(text, NodeFiles.CONF));
         removeMarker();
         return new Created(conf, Fingerprint.of(certificate));
     }

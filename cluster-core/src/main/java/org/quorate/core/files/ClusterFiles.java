@@ -26,13 +26,12 @@ public final class ClusterFiles {
     }
 
     /** Writes {@code corosync.conf}. Only its owner can read it if it contains the key. */
-    public void writeConf(String text) throws IOException {
-        replace(NodeFiles.CONF, text.getBytes(StandardCharsets.UTF_8), modeOfConf(text));
+    public void writeConf(CorosyncConf conf) throws IOException {
+        replace(NodeFiles.CONF, conf.text().getBytes(StandardCharsets.UTF_8), modeOfConf(conf));
     }
 
-    static Set<PosixFilePermission> modeOfConf(String text) {
-        boolean secret = CorosyncConf.parse(text, NodeFiles.CONF).keyFile().isEmpty();
-        return secret ? NodeFiles.SECRET : NodeFiles.PUBLIC;
+    static Set<PosixFilePermission> modeOfConf(CorosyncConf conf) {
+        return conf.keyFile().isEmpty() ? NodeFiles.SECRET : NodeFiles.PUBLIC;
     }
 
     /** Writes the cluster key to {@code authkey}, and wipes the array. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.ConfParser;
@@ -25,6 +26,21 @@ public final class ConfFile {
      * @throws ClusterException if it cannot be read or has a wrong line or value
      */
     public static CorosyncConf read(Path file) {
+        return CorosyncConf.parse(text(file), file);
+    }
+
+    /**
+     * Reads a file like {@link #read}, but returns {@code former} if the file still has its text. Compares the content,
+     * because an edit need not change the size or the time of a file.
+     *
+     * @param former an earlier result for the same file; null if there is none
+     */
+    public static CorosyncConf readAgain(Path file, @Nullable CorosyncConf former) {
+        String text = text(file);
+        return former != null && former.text().equals(text) ? former : CorosyncConf.parse(text, file);
+    }
+
+    private static String text(Path file) {
         byte[] bytes;
         try (InputStream in = open(file)) {
             bytes = in.readNBytes(ConfParser.MAX_TEXT_CHARS + 1);
@@ -38,7 +54,7 @@ public final class ConfFile {
                     unreadable);
         }
         ConfParser.checkSize(bytes.length, file.toString());
-        return CorosyncConf.parse(new String(bytes, StandardCharsets.UTF_8), file);
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** Opens a file. A named pipe would block the caller until a process writes to it; a shell's {@code <(...)} is a link, and works. */

@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
 import org.quorate.NodeConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -65,6 +66,18 @@ public record Roster(
         /** Returns the entry of a node that has been in the ring. */
         public static Entry of(String name, String pem) {
             return new Entry(name, KeyEnvelope.fingerprint(pem), pem, OptionalInt.empty());
+        }
+
+        /**
+         * Returns the fingerprint that identifies the node: that of its public key, which a renewed certificate keeps.
+         * Returns that of the certificate if it is damaged.
+         */
+        public String key() {
+            try {
+                return KeyEnvelope.publicKey(pem);
+            } catch (ClusterException damaged) {
+                return fingerprint;
+            }
         }
 
         /** Returns a copy with other pending votes. */

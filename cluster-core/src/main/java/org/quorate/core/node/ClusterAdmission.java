@@ -1,14 +1,11 @@
 package org.quorate.core.node;
 
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -18,25 +15,21 @@ import org.quorate.ChangeReport;
 import org.quorate.ClusterException;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.config.Problem.Severity;
-import org.quorate.core.files.ConfFile;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.JoinerKey;
 import org.quorate.core.join.server.RequestedAddition;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Pem;
-import org.quorate.core.reconfig.ChangeFiles;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.reconfig.Objection.Kind;
 
 /** Admits joining nodes by changing the cluster's configuration. */
-final class ClusterAdmission implements Admission, CertificateRegistry {
+final class ClusterAdmission implements Admission {
     /** How long a joining node waits for other changes. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -50,44 +43,24 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
 
     private final ChangeService changes;
     private final Supplier<CompletionStage<ClusterStatus>> status;
-    private final Path directory;
+
     private final LocalHost host;
 
-    ClusterAdmission(
-            ChangeService changes, Supplier<CompletionStage<ClusterStatus>> status, Path directory, LocalHost host) {
+    ClusterAdmission(ChangeService changes, Supplier<CompletionStage<ClusterStatus>> status, LocalHost host) {
         this.changes = changes;
         this.status = status;
-        this.directory = directory;
+
         this.host = host;
     }
 
     @Override
-    public String conf() {
-        return changes.storedText();
+    public StoredConfig config() {
+        return changes.stored();
     }
 
     @Override
-    public String roster() {
-        return changes.rosterText();
-    }
-
-    @Override
-    public byte[] key() {
-        return ConfFile.key(ConfFile.read(NodeDirectory.at(directory).confFile()));
-    }
-
-    @Override
-    public SortedMap<String, String> keys() {
-        TreeMap<String, String> all = new TreeMap<>();
-        changes.roster().nodes().values().forEach(entry -> all.put(entry.name(), ChangeFiles.key(entry)));
-        return all;
-    }
-
-    @Override
-    public List<String> revoked() {
-        List<String> revoked = new ArrayList<>(changes.roster().revoked());
-        revoked.removeAll(keys().values());
-        return revoked;
+    public StoredConfig.WithKey configWithKey() {
+        return changes.storedWithKey();
     }
 
     @Override
@@ -111,20 +84,21 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
                             Code.NO_QUORUM,
                             "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
                                     + " 'quorate status' and 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'"));
-        if (request.force()) online(request.name()).ifPresent(problems::add);
+        StoredConfig config = config();
+        if (request.force()) online(config, request.name()).ifPresent(problems::add);
         problems.addAll(RequestedAddition.of(
-                        CorosyncConf.parse(conf(), "corosync.conf").tree(),
-                        again(request),
-                        changes.roster().retiredIds(),
+                        config.conf().tree(),
+                        again(config, request),
+                        config.roster().retiredIds(),
                         host::resolve)
                 .problems());
         return problems;
     }
 
     /** Returns a problem if the node to be replaced is online. */
-    private Optional<Problem> online(String name) {
+    private Optional<Problem> online(StoredConfig config, String name) {
         Set<Integer> absent = absent();
-        return CorosyncConf.parse(conf(), "corosync.conf").toClusterConfig().nodes().stream()
+        return config.settings().nodes().stream()
                 .filter(node ->
                         node.name().equals(name) && !absent.contains(node.id().value()))
                 .findFirst()
@@ -136,8 +110,8 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     }
 
     /** A node that is listed already and has the same key is making another attempt, which replaces the first. */
-    private Applicant again(Applicant request) {
-        return changes.roster().nodes().values().stream()
+    private static Applicant again(StoredConfig config, Applicant request) {
+        return config.roster().nodes().values().stream()
                         .anyMatch(each -> each.name().equals(request.name()) && JoinerKey.isIn(each.pem(), request))
                 ? request.again()
                 : request;
@@ -147,10 +121,13 @@ final class ClusterAdmission implements Admission, CertificateRegistry {
     public Outcome admit(Applicant request, X509Certificate certificate) {
         try {
             List<String> warnings = Futures.await(
-                            changes.admit(RequestedAddition.addition(again(request)), Pem.string(certificate), OPTIONS),
+                            changes.admit(
+                                    RequestedAddition.addition(again(config(), request)),
+                                    Pem.string(certificate),
+                                    OPTIONS),
                             TIMEOUT.plus(GRACE))
                     .warnings();
-            return new Outcome.Admitted(conf(), warnings);
+            return new Outcome.Admitted(warnings);
         } catch (ChangeException refused) {
             if (isUndecided(refused)) throw refused;
             return new Outcome.Refused(problems(refused));

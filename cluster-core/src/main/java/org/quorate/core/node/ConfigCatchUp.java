@@ -11,12 +11,11 @@ import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.Roster;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.client.JoinFailure;
 import org.quorate.core.join.client.JoinRecord;
 import org.quorate.core.join.client.JoinTimes;
@@ -61,9 +60,8 @@ final class ConfigCatchUp {
      */
     boolean renew() {
         try {
-            CorosyncConf stored = ConfFile.read(NodeDirectory.at(dataDir).confFile());
             if (!NodeDirectory.at(dataDir).hasCertificate()) return false;
-            List<MemberAddress> members = members(stored);
+            List<MemberAddress> members = members(files().read());
             if (!members.isEmpty()) return take(new RenewClient(dataDir, host, TIMES).renew(members, port));
             Optional<JoinRecord> join = JoinRecord.complete(dataDir);
             return join.isPresent()
@@ -89,18 +87,16 @@ final class ConfigCatchUp {
     }
 
     /** Returns the other members whose certificates are known. */
-    private List<MemberAddress> members(CorosyncConf stored) throws IOException {
+    private List<MemberAddress> members(StoredConfig stored) {
         NodeDirectory directory = NodeDirectory.at(dataDir);
-        Roster roster = files().roster();
-        int self = directory.self(stored, host).value();
+        Roster roster = stored.roster();
+        int self = directory.self(stored.conf(), host).value();
         List<MemberAddress> members = new ArrayList<>();
-        for (NodeConfig node : stored.toClusterConfig().nodes()) {
+        for (NodeConfig node : stored.settings().nodes()) {
             Roster.Entry entry = roster.nodes().get(node.id().value());
             if (entry != null && node.id().value() != self)
                 members.add(new MemberAddress(
-                        node.name(),
-                        ChangeFiles.key(entry),
-                        List.copyOf(node.addresses().values())));
+                        node.name(), entry.key(), List.copyOf(node.addresses().values())));
         }
         return members;
     }

@@ -13,7 +13,6 @@ import org.quorate.QuorumDeviceConfig;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.Registration;
 import org.quorate.core.config.ConfEdit;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.join.client.ArbiterClient;
 import org.quorate.core.system.OwnThread;
@@ -52,9 +51,7 @@ final class DeviceSetup {
     }
 
     private String cluster() {
-        return CorosyncConf.parse(services.changes().storedText(), "corosync.conf")
-                .toClusterConfig()
-                .clusterName();
+        return services.changes().stored().settings().clusterName();
     }
 
     private ArbiterClient arbiter() {

@@ -18,7 +18,6 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.JoinInfo;
 import org.quorate.NodeConfig;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.Disk;
@@ -95,9 +94,9 @@ final class MemberServices implements AutoCloseable {
         boolean done = false;
         try {
             probes = new ClusterProbes(node, stored.self(), node);
-            ClusterAdmission admission = new ClusterAdmission(changes, node::status, dataDir, host);
+            ClusterAdmission admission = new ClusterAdmission(changes, node::status, host);
             JoinMember member = new JoinMember(
-                    dataDir, host, admission, admission, Optional.of(probes), password, tokens, disk, clock, random);
+                    dataDir, host, admission, Optional.of(probes), password, tokens, disk, clock, random);
             if (stored.directory().hasCertificate()) joinPort = open(member, where, stored);
             changes.publishRenewedCertificate();
             done = true;
@@ -179,10 +178,9 @@ final class MemberServices implements AutoCloseable {
     }
 
     private void checkListed(String node) {
-        List<String> names =
-                CorosyncConf.parse(changes.storedText(), "corosync.conf").toClusterConfig().nodes().stream()
-                        .map(NodeConfig::name)
-                        .toList();
+        List<String> names = changes.stored().settings().nodes().stream()
+                .map(NodeConfig::name)
+                .toList();
         if (!names.contains(node))
             throw new ClusterException(
                     Code.NODE_NOT_LISTED,

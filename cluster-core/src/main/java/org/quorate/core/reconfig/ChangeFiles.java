@@ -29,6 +29,7 @@ import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.SealedDevice;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The files of a node that a change of the configuration replaces: first the keys, then corosync.conf, then the roster.
  * After a crash in between, they are completed from the store. Every method blocks. Thread-safe, also with other objects
- * for the same directory.
+ * for the same directory: a reader never sees half of a change.
  */
 public final class ChangeFiles {
     /** The file name of the roster. */
@@ -48,6 +49,7 @@ public final class ChangeFiles {
     static final String CONF = "corosync.conf";
     static final String BACKUP = "backup";
     private static final String DRAFT = ".corosync.conf.draft.new";
+    private static final String OF_THE_CLUSTER = "the configuration of the cluster";
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFiles.class);
 
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rw-------");
@@ -59,6 +61,13 @@ public final class ChangeFiles {
     private final ClusterFiles clusterFiles;
     private final Disk disk;
     private final Clock clock;
+    private final Object lock;
+
+    /** The result of the last read. Guarded by {@code lock}. */
+    private @Nullable StoredConfig last;
+
+    /** The last text that was parsed and did not come from the file. Guarded by {@code lock}. */
+    private @Nullable CorosyncConf received;
 
     /** Manages the files in {@code folder}. */
     public ChangeFiles(Path folder, Disk disk, Clock clock) {
@@ -67,51 +76,66 @@ public final class ChangeFiles {
         this.clusterFiles = new ClusterFiles(this.folder, disk);
         this.disk = disk;
         this.clock = clock;
+        this.lock = DirectoryMonitors.of(folder);
     }
 
-    /** The content of the files; {@code keyId} identifies the key. */
-    record Stored(CorosyncConf conf, String text, String rosterText, Roster roster, String keyId) {
-        /** Returns the SHA-256 of corosync.conf and its roster. */
-        String digest() {
-            return Digests.of(text + "\0" + rosterText);
-        }
+    /**
+     * Reads the files, so edits by hand are noticed. Parses only what differs from the last read.
+     *
+     * @throws ClusterException if a file is missing or damaged
+     */
+    public StoredConfig read() {
+        StoredConfig.WithKey all = readWithKey();
+        Arrays.fill(all.key(), (byte) 0);
+        return all.config();
+    }
 
-        long version() {
-            return conf.toClusterConfig().configVersion();
+    /** Reads the files like {@link #read}, and returns the cluster key with them. */
+    public StoredConfig.WithKey readWithKey() {
+        synchronized (lock) {
+            CorosyncConf conf = ConfFile.readAgain(confFile(), last == null ? null : last.conf());
+            String rosterText = rosterText();
+            Roster roster = roster(rosterText, conf);
+            byte[] key = ConfFile.key(conf);
+            StoredConfig stored = new StoredConfig(conf, rosterText, roster, Digests.ofKey(key));
+            last = stored;
+            return new StoredConfig.WithKey(stored, key);
         }
+    }
 
-        /** Whether somebody has edited corosync.conf by hand since the last change of the cluster. */
-        boolean isEdited() {
-            return !rosterText.isEmpty() && !roster.digest().equals(Digests.of(text));
+    private String rosterText() {
+        try {
+            return isThere(ROSTER) ? new String(bytes(folder.resolve(ROSTER)), StandardCharsets.UTF_8) : "";
+        } catch (IOException failed) {
+            throw unusable("the files in it cannot be read (" + failed + "); check its permissions", failed);
+        }
+    }
+
+    private Roster roster(String text, CorosyncConf conf) {
+        if (text.isEmpty()) return Roster.none(conf.toClusterConfig().configVersion(), conf.text());
+        if (last != null && last.rosterText().equals(text)) return last.roster();
+        try {
+            return Roster.parse(text.getBytes(StandardCharsets.UTF_8));
+        } catch (Malformed wrong) {
+            FileFormat.check(folder, List.of(ROSTER));
+            throw unusable(ROSTER + " cannot be read: " + wrong.getMessage() + "; take it from another node", wrong);
         }
     }
 
     /**
-     * Reads the files.
+     * Parses a corosync.conf from another node or from the store, unless it is the present one or was parsed last. Take
+     * no paths from the result: they may start at the data directory or not.
      *
-     * @throws ClusterException if a file is missing or damaged
+     * @throws ClusterException naming {@code sourceName} if the text is invalid or contradictory
      */
-    Stored read() {
-        Path conf = confFile();
-        CorosyncConf read = ConfFile.read(conf);
-        try {
-            String text = new String(bytes(conf), StandardCharsets.UTF_8);
-            String rosterText =
-                    isThere(ROSTER) ? new String(bytes(folder.resolve(ROSTER)), StandardCharsets.UTF_8) : "";
-            Roster roster = rosterText.isEmpty()
-                    ? Roster.none(read.toClusterConfig().configVersion(), text)
-                    : Roster.parse(rosterText.getBytes(StandardCharsets.UTF_8));
-            byte[] key = ConfFile.key(read);
-            try {
-                return new Stored(read, text, rosterText, roster, Digests.ofKey(key));
-            } finally {
-                Arrays.fill(key, (byte) 0);
-            }
-        } catch (Malformed wrong) {
-            FileFormat.check(folder, List.of(ROSTER));
-            throw unusable(ROSTER + " cannot be read: " + wrong.getMessage() + "; take it from another node", wrong);
-        } catch (IOException failed) {
-            throw unusable("the files in it cannot be read (" + failed + "); check its permissions", failed);
+    CorosyncConf parse(String text, String sourceName) {
+        synchronized (lock) {
+            if (last != null && last.text().equals(text)) return last.conf();
+            if (received != null && received.text().equals(text)) return received;
+            CorosyncConf conf = CorosyncConf.parse(text, sourceName);
+            conf.toClusterConfig();
+            received = conf;
+            return conf;
         }
     }
 
@@ -124,72 +148,45 @@ public final class ChangeFiles {
         }
     }
 
-    /** Returns the roster, which has no certificates if there is no file. */
-    public Roster roster() {
-        return read().roster();
-    }
-
     /**
-     * Returns the fingerprint that identifies a node: that of its public key, which a renewed certificate keeps. Returns
-     * that of the certificate if it is damaged, and an empty text if there is none.
-     */
-    public static String key(Roster.@Nullable Entry entry) {
-        if (entry == null) return "";
-        try {
-            return KeyEnvelope.publicKey(entry.pem());
-        } catch (ClusterException damaged) {
-            return entry.fingerprint();
-        }
-    }
-
-    /**
-     * Whether this node has the committed configuration or a newer one, which may be one that was edited by hand. The
+     * Whether {@code here} is the committed configuration or a newer one, which may be one that was edited by hand. The
      * versions decide.
      */
-    boolean isCurrent(CommittedConfig committed) {
-        Stored here = read();
-        long version = version(committed.text());
+    boolean isCurrent(StoredConfig here, CommittedConfig committed) {
+        long version = conf(committed).toClusterConfig().configVersion();
         return version < here.version()
                 || (version == here.version()
                         && revision(committed.roster(), committed.text())
                                 <= here.roster().revision());
     }
 
-    /** Whether this node has exactly the committed corosync.conf. */
-    boolean has(CommittedConfig committed) {
-        return read().text().equals(committed.text());
-    }
-
-    /** Whether the version of this node's corosync.conf is higher than the committed one. */
-    boolean isAhead(CommittedConfig committed) {
-        return read().version() > version(committed.text());
+    /** Returns the committed corosync.conf, as {@link #parse} does. */
+    CorosyncConf conf(CommittedConfig committed) {
+        return parse(committed.text(), OF_THE_CLUSTER);
     }
 
     /** Puts the committed configuration in place. Makes a backup of a configuration that was edited by hand. */
     void install(CommittedConfig committed) throws IOException {
-        synchronized (ChangeFiles.class) {
+        synchronized (lock) {
             replace(committed);
         }
     }
 
     private void replace(CommittedConfig committed) throws IOException {
         checkFormat(committed.roster());
-        Stored here = read();
-        boolean isEdited =
-                here.isEdited() || (here.rosterText().isEmpty() && here.version() == version(committed.text()));
+        StoredConfig here = read();
+        CorosyncConf conf = conf(committed);
+        boolean isEdited = here.isEdited()
+                || (here.rosterText().isEmpty()
+                        && here.version() == conf.toClusterConfig().configVersion());
         if (isEdited && !here.text().equals(committed.text()))
             LOG.warn(
                     "{}: corosync.conf was edited by hand; it was replaced by that of the cluster and is now in {}",
                     folder,
                     keep());
-        if (committed.sealedKey().isPresent()) placeKey(committed.sealedKey().get());
-        place(here, committed.text(), committed.roster());
-    }
-
-    private static long version(String text) {
-        return CorosyncConf.parse(text, "the configuration of the cluster")
-                .toClusterConfig()
-                .configVersion();
+        if (committed.sealedKey().isPresent())
+            placeKey(here.conf(), committed.sealedKey().get());
+        place(here, conf, committed.roster());
     }
 
     /**
@@ -212,23 +209,24 @@ public final class ChangeFiles {
      * @return whether anything was replaced; not if this node has the same or something newer
      */
     public boolean renew(String text, String roster, byte[] key) throws IOException {
-        synchronized (ChangeFiles.class) {
+        synchronized (lock) {
             return replace(text, roster, key);
         }
     }
 
     private boolean replace(String text, String roster, byte[] key) throws IOException {
         checkFormat(roster);
-        Stored here = read();
+        StoredConfig here = read();
         long ours = here.version();
-        long theirs = version(text);
+        CorosyncConf conf = parse(text, OF_THE_CLUSTER);
+        long theirs = conf.toClusterConfig().configVersion();
         boolean sameKey = Digests.ofKey(key).equals(here.keyId());
         long revision = revision(roster, text);
         if (theirs < ours
                 || (theirs == ours && sameKey && revision <= here.roster().revision())) return false;
         if (here.isEdited()) keep();
         if (!sameKey) clusterFiles.writeKey(here.conf(), key);
-        place(here, text, revision == 0 ? here.rosterText() : roster);
+        place(here, conf, revision == 0 ? here.rosterText() : roster);
         return true;
     }
 
@@ -268,11 +266,12 @@ public final class ChangeFiles {
         return NodeDirectory.at(folder).confFile();
     }
 
-    private void place(Stored here, String text, String roster) throws IOException {
+    private void place(StoredConfig here, CorosyncConf conf, String roster) throws IOException {
         Optional<SealedDevice> device = parsed(roster).flatMap(Roster::device);
         if (device.isPresent()) placeDevice(device.get());
         else if (here.roster().device().isPresent()) DeviceCertificates.delete(folder.resolve(NodeFiles.DEVICE), files);
-        if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes(confFile()))) clusterFiles.writeConf(text);
+        if (!Arrays.equals(conf.text().getBytes(StandardCharsets.UTF_8), bytes(confFile())))
+            clusterFiles.writeConf(conf);
         files.replace(folder.resolve(ROSTER), roster.getBytes(StandardCharsets.UTF_8), PUBLIC);
     }
 
@@ -297,8 +296,7 @@ public final class ChangeFiles {
         }
     }
 
-    private void placeKey(SealedKey sealed) throws IOException {
-        CorosyncConf present = ConfFile.read(confFile());
+    private void placeKey(CorosyncConf present, SealedKey sealed) throws IOException {
         Path place = clusterFiles.keyFile(present);
         byte[] former = Files.exists(place) ? bytes(place) : new byte[0];
         byte[] fresh = {};

@@ -24,8 +24,8 @@ import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Digests;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.SealedDevice;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.KeyEnvelope;
-import org.quorate.core.reconfig.ChangeFiles.Stored;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 import org.quorate.core.reconfig.Objection.Kind;
 
@@ -114,7 +114,7 @@ final class ChangePlan {
      *
      * @param what a phrase: "adding link 2"
      * @param text the new corosync.conf; empty if the edit is impossible
-     * @param version of the text
+     * @param after the settings in the text; the present ones if the edit is impossible
      * @param next the new configuration; empty if there are problems
      * @param needsReload whether corosync.conf or the key change
      * @param hasNewKey whether the key is replaced
@@ -125,7 +125,7 @@ final class ChangePlan {
     record Planned(
             String what,
             String text,
-            long version,
+            ClusterConfig after,
             Optional<CommittedConfig> next,
             boolean needsReload,
             boolean hasNewKey,
@@ -136,7 +136,7 @@ final class ChangePlan {
             Optional<ChangeIntent> undo) {}
 
     private final ChangeFiles files;
-    private final Stored stored;
+    private final StoredConfig stored;
     private final ClusterConfig before;
     private final int self;
     private final Optional<String> ownCertificate;
@@ -145,10 +145,10 @@ final class ChangePlan {
     private final List<String> warnings = new ArrayList<>();
     private final List<Objection> problems = new ArrayList<>();
 
-    ChangePlan(Stored stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
+    ChangePlan(StoredConfig stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
         this.files = files;
         this.stored = stored;
-        this.before = stored.conf().toClusterConfig();
+        this.before = stored.settings();
         this.self = self;
         this.ownCertificate = files.certificate();
         this.host = host;
@@ -167,9 +167,9 @@ final class ChangePlan {
         EditedConf edited = ConfEditor.edit(stored.conf(), edit, stored.roster().retiredIds(), host::resolve);
         warnings.addAll(edited.warnings());
         for (Problem each : edited.problems()) if (each.isError()) object(Kind.EDIT_REFUSED, each.message());
-        String text = edited.text();
-        if (text == null) return planned(intent, "", before, Optional.empty(), false, 0);
-        CorosyncConf fresh = CorosyncConf.parse(text, "the new configuration");
+        CorosyncConf fresh = edited.conf();
+        if (fresh == null) return planned(intent, "", before, Optional.empty(), false, 0);
+        String text = fresh.text();
         ClusterConfig after = fresh.toClusterConfig();
         if (DeviceChecks.misplaced(before, host).isEmpty())
             DeviceChecks.misplaced(after, host).ifPresent(warnings::add);
@@ -201,7 +201,7 @@ final class ChangePlan {
         return new Planned(
                 what(intent),
                 text,
-                after.configVersion(),
+                after,
                 next,
                 true,
                 hasNewKey,
@@ -226,7 +226,7 @@ final class ChangePlan {
                         ? "admitting node " + intent.node().orElseThrow()
                         : "renewing the certificate of node " + self,
                 stored.text(),
-                stored.version(),
+                before,
                 Optional.of(next),
                 false,
                 false,
@@ -278,9 +278,10 @@ final class ChangePlan {
     private Roster roster(ClusterConfig after, String text, int removed, ChangeIntent intent) {
         Roster roster = stored.roster();
         if (intent.purpose() == Purpose.WITHDRAW) roster = roster.forgetting(removed);
-        else if (removed != 0)
-            roster = roster.without(removed)
-                    .revoking(ChangeFiles.key(roster.nodes().get(removed)));
+        else if (removed != 0) {
+            Roster.Entry entry = roster.nodes().get(removed);
+            roster = roster.without(removed).revoking(entry == null ? "" : entry.key());
+        }
         if (ownCertificate.isPresent() && removed != self && !roster.nodes().containsKey(self))
             roster = roster.with(self, Roster.Entry.of(nameOf(after, self), ownCertificate.get()));
         ConfEdit edit = intent.edit().orElseThrow();
@@ -335,8 +336,8 @@ final class ChangePlan {
         if (before.node(NodeId.of(added)).isEmpty())
             return roster.with(added, fresh.withPendingVotes(OptionalInt.of(intent.votes())));
         if (former == null) return roster.with(added, fresh);
-        boolean isSameMachine = ChangeFiles.key(former).equals(ChangeFiles.key(fresh));
-        return (isSameMachine ? roster : roster.revoking(ChangeFiles.key(former)))
+        boolean isSameMachine = former.key().equals(fresh.key());
+        return (isSameMachine ? roster : roster.revoking(former.key()))
                 .with(added, fresh.withPendingVotes(former.pendingVotes()));
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.RequestGroup;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
@@ -23,7 +24,7 @@ sealed interface ChangeRequest {
     /**
      * Whether the member can use a new configuration. The reply is a {@link CheckResult}.
      *
-     * @param base {@link ChangeFiles.Stored#digest} of the configuration that is changed
+     * @param base {@link StoredConfig#digest} of the configuration that is changed
      * @param text the new corosync.conf
      * @param sealedKey the new key, if it is replaced
      * @param probing how to probe new links; empty if there are none

@@ -37,6 +37,7 @@ import org.quorate.core.config.NodeAddition;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.Roster;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Purpose;
@@ -177,7 +178,7 @@ public final class ChangeService implements AutoCloseable {
         SortedSet<Integer> participants = cluster.participants();
         if (isAdmitting || participants.isEmpty() || participants.first() != self) return;
         Set<Integer> online = cluster.online();
-        Optional<Integer> next = files.roster().pendingVotes().keySet().stream()
+        Optional<Integer> next = files.read().roster().pendingVotes().keySet().stream()
                 .filter(online::contains)
                 .findFirst();
         if (next.isEmpty()) return;
@@ -192,8 +193,9 @@ public final class ChangeService implements AutoCloseable {
     }
 
     private boolean admitPresent(int node, ChangeOptions options) {
-        Integer votes = files.roster().pendingVotes().get(node);
-        Optional<NodeConfig> listed = find(Integer.toString(node));
+        StoredConfig stored = files.read();
+        Integer votes = stored.roster().pendingVotes().get(node);
+        Optional<NodeConfig> listed = find(stored.settings(), Integer.toString(node));
         if (votes == null || listed.isEmpty()) return false;
         ChangeIntent arrival = ChangeIntent.arrival(node, votes, listed.get().votes() == votes);
         ChangeReport unused = new ConfigChange(context, arrival, options).run();
@@ -263,13 +265,14 @@ public final class ChangeService implements AutoCloseable {
     public CompletableFuture<ChangeReport> admit(
             NodeAddition.Request request, String certificatePem, ChangeOptions options) {
         return submit(options, rest -> {
-            Optional<NodeConfig> listed = find(request.name());
+            ClusterConfig config = files.read().settings();
+            Optional<NodeConfig> listed = find(config, request.name());
             if (listed.isPresent()
                     && cluster.online().contains(listed.get().id().value()))
                 throw refused(
                         Kind.NODE_ONLINE,
                         "node " + request.name() + " is online, so no other machine can replace it; stop it first");
-            boolean hasNoVotesYet = listed.isEmpty() && canHaveNoVotes();
+            boolean hasNoVotesYet = listed.isEmpty() && canHaveNoVotes(config);
             ChangeIntent intent = new ChangeIntent(
                     Optional.of(new ConfEdit.AddNode(hasNoVotesYet ? request.withVotes(0) : request)),
                     Purpose.ADMIT,
@@ -284,8 +287,8 @@ public final class ChangeService implements AutoCloseable {
      * With these options, Corosync counts nodes instead of votes, or gives a node without votes quorum: then two parts
      * of a cluster can be quorate. A quorum device requires one vote for every node.
      */
-    private boolean canHaveNoVotes() {
-        var options = files.read().conf().toClusterConfig().quorumOptions();
+    private static boolean canHaveNoVotes(ClusterConfig config) {
+        var options = config.quorumOptions();
         return Stream.of("auto_tie_breaker", "last_man_standing", "allow_downscale", "device.model")
                 .allMatch(name -> options.getOrDefault(name, "0").equals("0"));
     }
@@ -293,7 +296,7 @@ public final class ChangeService implements AutoCloseable {
     /** Takes a node off the list that has not been in the ring yet. Does nothing if there is no such node. */
     public CompletableFuture<@Nullable ChangeReport> withdraw(String fingerprint, ChangeOptions options) {
         return submit(options, rest -> {
-            Roster roster = files.roster();
+            Roster roster = files.read().roster();
             Optional<Integer> id = roster.idOf(fingerprint);
             if (id.isPresent() && roster.pendingVotes().containsKey(id.get()))
                 return new ConfigChange(context, ChangeIntent.remove(id.get(), Purpose.WITHDRAW), rest).run();
@@ -304,7 +307,8 @@ public final class ChangeService implements AutoCloseable {
     /** Removes a node; one that is online only if forced, and it is told to stop then. */
     public CompletableFuture<ChangeReport> removeNode(String name, ChangeOptions options) {
         return submit(options, rest -> {
-            Optional<NodeConfig> listed = find(name).or(() -> findByAddress(name));
+            ClusterConfig config = files.read().settings();
+            Optional<NodeConfig> listed = find(config, name).or(() -> findByAddress(config, name));
             if (listed.isEmpty())
                 return new ConfigChange(context, ChangeIntent.of(new ConfEdit.RemoveNode(name)), rest).run(); // refused
             int id = listed.get().id().value();
@@ -323,9 +327,9 @@ public final class ChangeService implements AutoCloseable {
     }
 
     /** Finds the only node that has this address on a link, as it is written there or in another notation. */
-    private Optional<NodeConfig> findByAddress(String address) {
+    private Optional<NodeConfig> findByAddress(ClusterConfig config, String address) {
         Optional<InetAddress> number = numeric(address);
-        List<NodeConfig> found = files.read().conf().toClusterConfig().nodes().stream()
+        List<NodeConfig> found = config.nodes().stream()
                 .filter(node -> node.addresses().values().stream()
                         .anyMatch(each -> each.equals(address)
                                 || number.filter(context.host().resolve(each)::contains)
@@ -339,8 +343,7 @@ public final class ChangeService implements AutoCloseable {
         return isNumeric ? context.host().resolve(address).stream().findFirst() : Optional.empty();
     }
 
-    private Optional<NodeConfig> find(String nameOrId) {
-        ClusterConfig config = files.read().conf().toClusterConfig();
+    private static Optional<NodeConfig> find(ClusterConfig config, String nameOrId) {
         return config.nodes().stream()
                 .filter(each -> each.name().equals(nameOrId))
                 .findFirst()
@@ -360,7 +363,7 @@ public final class ChangeService implements AutoCloseable {
     }
 
     private void publishCertificate() {
-        Roster.Entry known = files.roster().nodes().get(self);
+        Roster.Entry known = files.read().roster().nodes().get(self);
         Optional<String> own = files.certificate();
         if (known == null || own.isEmpty() || known.fingerprint().equals(KeyEnvelope.fingerprint(own.get()))) return;
         make(ChangeIntent.CERTIFICATE, BACKGROUND).whenComplete((made, failure) -> {
@@ -371,19 +374,14 @@ public final class ChangeService implements AutoCloseable {
 
     // questions
 
-    /** Returns the roster in the folder. Blocks for the disk. */
-    public Roster roster() {
-        return files.roster();
+    /** Reads the configuration in the data directory. Blocks for the disk. */
+    public StoredConfig stored() {
+        return files.read();
     }
 
-    /** Returns the text of the roster in the folder; empty if there is none. Blocks for the disk. */
-    public String rosterText() {
-        return files.read().rosterText();
-    }
-
-    /** Returns the text of the configuration in the folder. Blocks for the disk. */
-    public String storedText() {
-        return files.read().text();
+    /** Reads the configuration in the data directory and its key. Blocks for the disk. */
+    public StoredConfig.WithKey storedWithKey() {
+        return files.readWithKey();
     }
 
     /** Compares the configuration in use with the stored one and those of the others, within 5 s. */

@@ -29,11 +29,10 @@ import org.quorate.Replies;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson.Malformed;
-import org.quorate.core.reconfig.ChangeFiles.Stored;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Planned;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
@@ -181,8 +180,8 @@ final class ConfigChange {
         Optional<CommittedConfig> present = latest();
         edited = present.map(CommittedConfig::storeVersion).orElse(0L);
         present.ifPresent(keeper::install);
-        Stored stored = files.read();
-        names.add(stored.conf().toClusterConfig());
+        StoredConfig stored = files.read();
+        names.add(stored.settings());
         checkVersion(stored.version());
         Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(intent, present);
         warnings.addAll(planned.warnings());
@@ -211,10 +210,12 @@ final class ConfigChange {
                     "the configuration has version " + version + ", not " + required + "; look at it and try again");
     }
 
-    private ChangeReport report(Stored stored, Planned planned, List<Objection> problems) {
+    private ChangeReport report(StoredConfig stored, Planned planned, List<Objection> problems) {
         return new ChangeReport(
                 planned.what(),
-                options.isDryRun() ? OptionalLong.empty() : OptionalLong.of(planned.version()),
+                options.isDryRun()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(planned.after().configVersion()),
                 warnings.stream().map(names::in).toList(),
                 ChangeErrors.problems(named(problems)),
                 stored.text(),
@@ -253,16 +254,13 @@ final class ConfigChange {
 
     // all members check the change
 
-    private List<Objection> check(Stored stored, Planned planned, CommittedConfig next) {
+    private List<Objection> check(StoredConfig stored, Planned planned, CommittedConfig next) {
         List<Objection> problems = new ArrayList<>();
         if (planned.needsReload()) strangers(planned.removed()).ifPresent(problems::add);
         if (intent.changesDevice() && !options.isForced())
-            problems.addAll(DeviceChecks.offline(stored.conf().toClusterConfig(), cluster.online()));
-        if (intent.setsTimes()) {
-            ClusterConfig after =
-                    CorosyncConf.parse(next.text(), "the new configuration").toClusterConfig();
-            warnings.addAll(new TimeChecks(stored.conf().toClusterConfig(), after).warnings(cluster.online()));
-        }
+            problems.addAll(DeviceChecks.offline(stored.settings(), cluster.online()));
+        if (intent.setsTimes())
+            warnings.addAll(new TimeChecks(stored.settings(), planned.after()).warnings(cluster.online()));
         Optional<ProbeSettings> probing = probeSettings(stored, planned);
         progress(probing.isPresent() ? Step.PROBING : Step.CHECKING);
         Optional<CommittedConfig.SealedKey> newKey = planned.hasNewKey() ? next.sealedKey() : Optional.empty();
@@ -345,10 +343,9 @@ final class ConfigChange {
     }
 
     /** Links that are new are probed first. Nodes that are off cannot answer, which is a warning. */
-    private Optional<ProbeSettings> probeSettings(Stored stored, Planned planned) {
-        ClusterConfig before = stored.conf().toClusterConfig();
-        ClusterConfig after =
-                CorosyncConf.parse(planned.text(), "the new configuration").toClusterConfig();
+    private Optional<ProbeSettings> probeSettings(StoredConfig stored, Planned planned) {
+        ClusterConfig before = stored.settings();
+        ClusterConfig after = planned.after();
         if (intent.isUndo() || !ProbeTarget.isNeeded(before, after)) return Optional.empty();
         SortedSet<Integer> online = cluster.online();
         for (NodeConfig each : after.nodes())

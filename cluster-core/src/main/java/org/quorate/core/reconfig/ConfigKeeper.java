@@ -7,10 +7,11 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
-import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.files.StoredConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +66,11 @@ final class ConfigKeeper {
      * of the cluster.
      */
     synchronized void begin() {
-        CommittedConfig.in(cluster.known())
-                .ifPresent(committed -> install(committed, files.read().isEdited() && !files.isAhead(committed)));
+        CommittedConfig.in(cluster.known()).ifPresent(committed -> {
+            StoredConfig here = files.read();
+            ClusterConfig theirs = files.conf(committed).toClusterConfig();
+            install(here, committed, here.isEdited() && here.version() <= theirs.configVersion());
+        });
     }
 
     /**
@@ -74,13 +78,15 @@ final class ConfigKeeper {
      * {@link ClusterException} if the disk fails.
      */
     synchronized void install(CommittedConfig committed) {
-        install(committed, !files.isCurrent(committed));
+        StoredConfig here = files.read();
+        install(here, committed, !files.isCurrent(here, committed));
     }
 
-    private void install(CommittedConfig committed, boolean isNeeded) {
+    private void install(StoredConfig here, CommittedConfig committed, boolean isNeeded) {
         if (isRemoved) return;
+        ClusterConfig next = files.conf(committed).toClusterConfig();
         try {
-            if (isRemovedBy(committed)) {
+            if (next.node(NodeId.of(cluster.self())).isEmpty() && next.configVersion() > here.version()) {
                 isRemoved = true;
                 removed.accept("this node was removed from the cluster by node "
                         + committed.author().map(NodeId::toString).orElse("?"));
@@ -90,7 +96,7 @@ final class ConfigKeeper {
                 LOG.info(
                         "node {}: the cluster's configuration has changed; version {}",
                         cluster.self(),
-                        files.read().version());
+                        next.configVersion());
             }
         } catch (IOException failed) {
             throw new ClusterException(
@@ -99,13 +105,6 @@ final class ConfigKeeper {
                             + "); check the space and the permissions of its disk",
                     failed);
         }
-    }
-
-    private boolean isRemovedBy(CommittedConfig committed) {
-        var config = CorosyncConf.parse(committed.text(), "the committed configuration")
-                .toClusterConfig();
-        return config.node(NodeId.of(cluster.self())).isEmpty()
-                && config.configVersion() > files.read().version();
     }
 
     /** Another node will make all nodes reload within {@code limit}. */
@@ -132,8 +131,7 @@ final class ConfigKeeper {
         try {
             Optional<CommittedConfig> committed = CommittedConfig.in(cluster.known());
             committed.ifPresent(this::install);
-            boolean isFromCluster = committed.isPresent() && !isRemoved && files.has(committed.get());
-            if (!isFromCluster || files.read().version() == cluster.runningVersion()) {
+            if (committed.isEmpty() || isRemoved || !needsReload(committed.get())) {
                 outdatedSince = OptionalLong.empty();
                 expectReload(0, Duration.ZERO);
                 return Optional.empty();
@@ -144,6 +142,12 @@ final class ConfigKeeper {
             LOG.warn("node {}: {}; trying again", cluster.self(), failed.getMessage());
             return Optional.of(RETRY);
         }
+    }
+
+    /** Whether the files have the committed corosync.conf, but the node does not use it yet. */
+    private boolean needsReload(CommittedConfig committed) {
+        StoredConfig here = files.read();
+        return here.text().equals(committed.text()) && here.version() != cluster.runningVersion();
     }
 
     /**

@@ -15,9 +15,8 @@ import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RequestHandler;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.reconfig.ChangeFiles.Stored;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 import org.quorate.core.reconfig.Objection.Kind;
 
@@ -75,16 +74,16 @@ final class ConfigMember implements RequestHandler {
         List<Objection> problems = new ArrayList<>();
         try {
             CommittedConfig.in(cluster.latest(STORE)).ifPresent(keeper::install);
-            Stored stored = files.read();
+            StoredConfig stored = files.read();
             if (!stored.digest().equals(check.base()))
                 object(
                         problems,
                         Kind.BASE_DIFFERS,
                         "has another configuration in its data directory than the one that is to be changed; look at the"
                                 + " differences");
-            ClusterConfig before = stored.conf().toClusterConfig();
+            ClusterConfig before = stored.settings();
             ClusterConfig after =
-                    CorosyncConf.parse(check.text(), "the new configuration").toClusterConfig();
+                    files.parse(check.text(), "the new configuration").toClusterConfig();
             Optional<NodeConfig> own = after.node(NodeId.of(cluster.self()));
             if (own.isEmpty()) return new CheckResult(List.of(), Optional.empty()); // this node is removed
             own.get().addresses().forEach((link, address) -> address(problems, link, address, before));

@@ -11,9 +11,9 @@ import org.quorate.Replies;
 import org.quorate.RequestGroup;
 import org.quorate.core.config.ConfComparison;
 import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
-import org.quorate.core.reconfig.ChangeFiles.Stored;
 
 /** Compares what this node uses, what it has stored, and what the others have. Blocks. */
 final class PeerComparison {
@@ -21,7 +21,7 @@ final class PeerComparison {
     private static final int MAX_TEXT = 900_000;
 
     private final ChangeCluster cluster;
-    private final Stored stored;
+    private final StoredConfig stored;
     private final List<String> lines = new ArrayList<>();
 
     PeerComparison(ChangeCluster cluster, ChangeFiles files) {
@@ -31,7 +31,7 @@ final class PeerComparison {
 
     /** Returns what another node needs to compare. */
     static byte[] describe(ChangeFiles files, long running) {
-        Stored stored = files.read();
+        StoredConfig stored = files.read();
         return new StrictJson()
                 .with("version", stored.version())
                 .with("running", running)
@@ -41,7 +41,7 @@ final class PeerComparison {
                 .text();
     }
 
-    private static String publicText(Stored stored) {
+    private static String publicText(StoredConfig stored) {
         return stored.conf().inlineKey().isEmpty() ? stored.text() : "";
     }
 

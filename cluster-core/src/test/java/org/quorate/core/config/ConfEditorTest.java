@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -75,14 +76,15 @@ class ConfEditorTest {
     private static ClusterConfig made(ConfEdit edit) {
         EditedConf edited = edit(CONF, edit);
         assertThat(edited.problems()).noneMatch(Problem::isError);
-        assertThat(edited.version()).isEqualTo(8);
+        assertThat(Objects.requireNonNull(edited.conf()).toClusterConfig().configVersion())
+                .isEqualTo(8);
         assertThat(edited.textOrRefusal()).contains("fruit: yes");
         return CorosyncConf.parse(edited.textOrRefusal(), "result").toClusterConfig();
     }
 
     private static List<Code> refused(ConfEdit edit) {
         EditedConf edited = edit(CONF, edit);
-        assertThat(edited.text()).isNull();
+        assertThat(edited.conf()).isNull();
         assertThatThrownBy(edited::textOrRefusal).isInstanceOf(ClusterException.class);
         return edited.problems().stream()
                 .filter(Problem::isError)

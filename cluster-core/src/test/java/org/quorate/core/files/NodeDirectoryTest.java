@@ -188,10 +188,10 @@ class NodeDirectoryTest {
 
     @Test
     void aConfigurationWithTheKeyInItIsWrittenForItsOwnerAlone() throws IOException {
-        String conf = Files.readString(directory.resolve("corosync.conf"));
+        CorosyncConf conf = ConfFile.read(directory.resolve("corosync.conf"));
         assertThat(PosixFilePermissions.toString(ClusterFiles.modeOfConf(conf))).isEqualTo("rw-r--r--");
         configure("key: " + "s".repeat(200));
-        conf = Files.readString(directory.resolve("corosync.conf"));
+        conf = ConfFile.read(directory.resolve("corosync.conf"));
         assertThat(PosixFilePermissions.toString(ClusterFiles.modeOfConf(conf))).isEqualTo("r--------");
     }
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Timeout;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.CertificateRequest;
@@ -28,9 +27,6 @@ public abstract class AdmissionContract {
 
     /** Returns the admission of a cluster with quorum, whose only node is apple. */
     protected abstract Admission admission();
-
-    /** Returns the keys of the same cluster. */
-    protected abstract CertificateRegistry registry();
 
     /** Returns the certificate of apple, which runs. */
     protected abstract X509Certificate apple();
@@ -62,7 +58,7 @@ public abstract class AdmissionContract {
             X509Certificate certificate = authority.issue(pair.getPublic(), "pear", Instant.now());
             assertThat(admission().admit(request(address, replaces), certificate))
                     .isInstanceOf(Admission.Outcome.Admitted.class);
-            assertThat(registry().keys()).containsEntry("pear", Fingerprint.ofKey(certificate));
+            assertThat(admission().config().keys()).containsEntry("pear", Fingerprint.ofKey(certificate));
             restoreQuorum();
             return certificate;
         }
@@ -79,10 +75,12 @@ public abstract class AdmissionContract {
     void aSecondTryOfTheSameMachineKeepsItsPlace() {
         Machine pear = new Machine();
         pear.join("127.0.0.32", false);
-        assertThat(admission().conf()).contains("127.0.0.32", "nodeid: 2");
+        assertThat(admission().config().text()).contains("127.0.0.32", "nodeid: 2");
         pear.join("127.0.0.33", false);
-        assertThat(admission().conf()).contains("127.0.0.33", "nodeid: 2").doesNotContain("127.0.0.32", "nodeid: 3");
-        assertThat(registry().revoked()).isEmpty();
+        assertThat(admission().config().text())
+                .contains("127.0.0.33", "nodeid: 2")
+                .doesNotContain("127.0.0.32", "nodeid: 3");
+        assertThat(admission().config().revoked()).isEmpty();
     }
 
     @Test
@@ -90,11 +88,11 @@ public abstract class AdmissionContract {
         String alone = text();
         X509Certificate pear = new Machine().join("127.0.0.32", false);
         admission().withdraw(Fingerprint.of(apple()));
-        assertThat(registry().keys()).containsOnlyKeys("apple", "pear");
+        assertThat(admission().config().keys()).containsOnlyKeys("apple", "pear");
         admission().withdraw(Fingerprint.of(pear));
-        assertThat(registry().keys()).containsOnlyKeys("apple");
+        assertThat(admission().config().keys()).containsOnlyKeys("apple");
         assertThat(text()).isEqualTo(alone);
-        assertThat(registry().revoked())
+        assertThat(admission().config().revoked())
                 .as("it may try again with its key and token")
                 .isEmpty();
         admission().withdraw(Fingerprint.of(pear));
@@ -107,11 +105,13 @@ public abstract class AdmissionContract {
         Machine other = new Machine();
         assertThat(other.errors("127.0.0.33", false)).containsExactly(Problem.Code.NAME_IN_USE);
         other.join("127.0.0.33", true);
-        assertThat(admission().conf()).contains("127.0.0.33", "nodeid: 2").doesNotContain("127.0.0.32", "nodeid: 3");
-        assertThat(registry().revoked()).containsExactly(Fingerprint.ofKey(first));
+        assertThat(admission().config().text())
+                .contains("127.0.0.33", "nodeid: 2")
+                .doesNotContain("127.0.0.32", "nodeid: 3");
+        assertThat(admission().config().revoked()).containsExactly(Fingerprint.ofKey(first));
     }
 
     private String text() {
-        return admission().conf().replaceAll("config_version: \\d+", "");
+        return admission().config().text().replaceAll("config_version: \\d+", "");
     }
 }

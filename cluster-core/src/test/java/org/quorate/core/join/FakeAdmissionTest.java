@@ -4,7 +4,6 @@ import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.Nested;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 
 /** The cluster that the tests of joins use decides as a real one does. */
 class FakeAdmissionTest extends JoinFixture {
@@ -12,11 +11,6 @@ class FakeAdmissionTest extends JoinFixture {
     class Contract extends AdmissionContract {
         @Override
         protected Admission admission() {
-            return world.cluster;
-        }
-
-        @Override
-        protected CertificateRegistry registry() {
             return world.cluster;
         }
 

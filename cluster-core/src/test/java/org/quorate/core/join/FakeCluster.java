@@ -1,5 +1,6 @@
 package org.quorate.core.join;
 
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,23 +11,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.quorate.ClusterException;
+import org.quorate.NodeConfig;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.ConfEditor;
 import org.quorate.core.config.ConfWriter;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
+import org.quorate.core.files.Digests;
+import org.quorate.core.files.Roster;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.RequestedAddition;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Pem;
 
 /** What a cluster decides, in one place that outlives its members. */
-final class FakeCluster implements Admission, CertificateRegistry {
+final class FakeCluster implements Admission {
     private final byte[] key;
     private final SimpleHost host = SimpleHost.of("somewhere", "192.0.2.1");
     private final SortedMap<String, X509Certificate> certificates = new TreeMap<>();
@@ -47,35 +51,38 @@ final class FakeCluster implements Admission, CertificateRegistry {
         quorate = now;
     }
 
-    @Override
-    public synchronized String conf() {
+    synchronized String conf() {
         return conf;
     }
 
-    @Override
-    public synchronized byte[] key() {
+    synchronized byte[] key() {
         return key.clone();
     }
 
     @Override
-    public synchronized SortedMap<String, String> keys() {
-        return each(Fingerprint::ofKey);
+    public synchronized StoredConfig config() {
+        CorosyncConf parsed = CorosyncConf.parse(conf, "the running configuration");
+        Roster roster = Roster.none(parsed.toClusterConfig().configVersion(), conf);
+        for (NodeConfig node : parsed.toClusterConfig().nodes()) {
+            X509Certificate certificate = certificates.get(node.name());
+            if (certificate != null)
+                roster = roster.with(node.id().value(), Roster.Entry.of(node.name(), Pem.string(certificate)));
+        }
+        for (String each : revoked) roster = roster.revoking(each);
+        return new StoredConfig(parsed, new String(roster.text(), StandardCharsets.UTF_8), roster, Digests.ofKey(key));
+    }
+
+    @Override
+    public synchronized StoredConfig.WithKey configWithKey() {
+        return new StoredConfig.WithKey(config(), key());
     }
 
     /** Of the certificates, by name. */
     synchronized SortedMap<String, String> fingerprints() {
-        return each(Fingerprint::of);
-    }
 
-    private SortedMap<String, String> each(Function<X509Certificate, String> text) {
         TreeMap<String, String> all = new TreeMap<>();
-        certificates.forEach((name, certificate) -> all.put(name, text.apply(certificate)));
+        certificates.forEach((name, certificate) -> all.put(name, Fingerprint.of(certificate)));
         return all;
-    }
-
-    @Override
-    public synchronized List<String> revoked() {
-        return List.copyOf(revoked);
     }
 
     @Override
@@ -111,7 +118,7 @@ final class FakeCluster implements Admission, CertificateRegistry {
         if (former != null) revoked.add(Fingerprint.ofKey(former));
         revoked.remove(Fingerprint.ofKey(certificate));
         history.add("admit " + request.name());
-        return new Outcome.Admitted(conf, List.of("two nodes have no majority without each other"));
+        return new Outcome.Admitted(List.of("two nodes have no majority without each other"));
     }
 
     @Override
@@ -155,7 +162,7 @@ final class FakeCluster implements Admission, CertificateRegistry {
     }
 
     /** The same cluster, asked by a process that may be dead. */
-    static final class AskedBy implements Admission, CertificateRegistry {
+    static final class AskedBy implements Admission {
         private final FakeCluster cluster;
         private final FailingDisk process;
 
@@ -165,23 +172,13 @@ final class FakeCluster implements Admission, CertificateRegistry {
         }
 
         @Override
-        public String conf() {
-            return cluster.conf();
+        public StoredConfig config() {
+            return cluster.config();
         }
 
         @Override
-        public byte[] key() {
-            return cluster.key();
-        }
-
-        @Override
-        public SortedMap<String, String> keys() {
-            return cluster.keys();
-        }
-
-        @Override
-        public List<String> revoked() {
-            return cluster.revoked();
+        public StoredConfig.WithKey configWithKey() {
+            return cluster.configWithKey();
         }
 
         @Override

@@ -419,7 +419,6 @@ class JoinAttackTest extends JoinFixture {
                 world.directory,
                 JoinWorld.APPLE,
                 world.cluster,
-                world.cluster,
                 Optional.empty(),
                 password(),
                 world.tokens,
@@ -448,8 +447,7 @@ class JoinAttackTest extends JoinFixture {
         int port = world.server.address().getPort();
         long before = descriptors();
         for (int i = 0; i < 50; i++)
-            assertThatThrownBy(
-                            () -> world.start(HostDisk.of(top), world.cluster, world.cluster, JoinWorld.LIMITS, port))
+            assertThatThrownBy(() -> world.start(HostDisk.of(top), world.cluster, JoinWorld.LIMITS, port))
                     .hasMessageContaining("cannot open the join port");
         assertThat(descriptors()).isLessThan(before + 25);
     }

@@ -17,6 +17,7 @@ import org.quorate.ClusterException;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
 import org.quorate.core.join.auth.Credential;
@@ -142,7 +143,7 @@ class JoinCrashTest extends JoinFixture {
     private void startDying(FailingDisk disk) {
         world.server.close();
         FakeCluster.AskedBy asked = new FakeCluster.AskedBy(world.cluster, disk);
-        world.server = world.start(disk, asked, asked, JoinWorld.LIMITS, 0);
+        world.server = world.start(disk, asked, JoinWorld.LIMITS, 0);
     }
 
     private List<String> memberSteps() throws IOException {
@@ -245,8 +246,7 @@ class JoinCrashTest extends JoinFixture {
         Path data = top.resolve("pear");
         JoinToken token = world.token();
         world.server.close();
-        world.server =
-                world.start(HostDisk.of(top), new FullOnceDecided(world.cluster), world.cluster, JoinWorld.LIMITS, 0);
+        world.server = world.start(HostDisk.of(top), new FullOnceDecided(world.cluster), JoinWorld.LIMITS, 0);
         assertThatThrownBy(() -> world.client(data).join(world.options(), Credential.token(token)))
                 .isInstanceOfSatisfying(
                         JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.MEMBER_FAILED))
@@ -262,13 +262,18 @@ class JoinCrashTest extends JoinFixture {
     /** Lets the cluster decide, and then has no room for what it has decided. */
     private record FullOnceDecided(FakeCluster cluster) implements Admission {
         @Override
-        public String conf() {
-            return cluster.conf();
+        public StoredConfig config() {
+            return cluster.config();
         }
 
         @Override
-        public byte[] key() {
-            return cluster.key();
+        public StoredConfig.WithKey configWithKey() {
+            return cluster.configWithKey();
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return cluster.isCurrent();
         }
 
         @Override

@@ -408,7 +408,7 @@ class JoinTest extends JoinFixture {
         world.server.close();
         world.client(data).undoInterrupted();
         assertThat(modes(data).keySet()).containsExactlyInAnyOrder("join.key", "node.lock");
-        world.server = world.start(HostDisk.of(top), world.cluster, world.cluster, JoinWorld.LIMITS, port);
+        world.server = world.start(HostDisk.of(top), world.cluster, JoinWorld.LIMITS, port);
         SimpleHost moved = SimpleHost.of("pear", "10.77.0.4");
         assertThat(refused(
                         world.client(data, HostDisk.of(data), moved),
@@ -537,7 +537,7 @@ class JoinTest extends JoinFixture {
     @Test
     void aPortThatIsTakenIsRefusedWithItsNumber() {
         int port = world.server.address().getPort();
-        assertThatThrownBy(() -> world.start(HostDisk.of(top), world.cluster, world.cluster, JoinWorld.LIMITS, port))
+        assertThatThrownBy(() -> world.start(HostDisk.of(top), world.cluster, JoinWorld.LIMITS, port))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining(Integer.toString(port));
     }

@@ -34,7 +34,6 @@ import org.quorate.core.join.client.JoinTimes;
 import org.quorate.core.join.client.JoinerHost;
 import org.quorate.core.join.client.LinkProbe;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.JoinCounter;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
@@ -87,7 +86,7 @@ final class JoinWorld implements AutoCloseable {
                 "apple",
                 NodeDirectory.at(directory).identity().certificate());
         info = NodeDirectory.at(directory).joinInfo(APPLE);
-        server = start(HostDisk.of(directory), cluster, cluster, LIMITS, 0);
+        server = start(HostDisk.of(directory), cluster, LIMITS, 0);
     }
 
     static ThreadFactory threads() {
@@ -101,13 +100,12 @@ final class JoinWorld implements AutoCloseable {
         };
     }
 
-    JoinServer start(Disk disk, Admission admission, CertificateRegistry registry, JoinLimits limits, int port) {
+    JoinServer start(Disk disk, Admission admission, JoinLimits limits, int port) {
         tokens = new TokenFile(directory, disk, clock, random);
         JoinMember member = new JoinMember(
                 directory,
                 APPLE,
                 admission,
-                registry,
                 probes,
                 new PasswordFile(directory, disk, random),
                 tokens,
@@ -122,7 +120,7 @@ final class JoinWorld implements AutoCloseable {
     void restart(JoinLimits limits) throws IOException {
         int port = server.address().getPort();
         server.close();
-        server = start(HostDisk.of(directory), cluster, cluster, limits, port);
+        server = start(HostDisk.of(directory), cluster, limits, port);
     }
 
     JoinToken token() {

@@ -20,7 +20,6 @@ import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.AdmissionContract;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NewNode;
@@ -70,7 +69,7 @@ class ClusterAdmissionTest extends AdmissionContract {
                 clock,
                 new SecureRandom(),
                 why -> {});
-        admission = new ClusterAdmission(changes, node::status, folder, host);
+        admission = new ClusterAdmission(changes, node::status, host);
         Await.until(Duration.ofSeconds(60), "changes are possible", () -> "", admission::isCurrent);
     }
 
@@ -82,11 +81,6 @@ class ClusterAdmissionTest extends AdmissionContract {
 
     @Override
     protected Admission admission() {
-        return admission;
-    }
-
-    @Override
-    protected CertificateRegistry registry() {
         return admission;
     }
 

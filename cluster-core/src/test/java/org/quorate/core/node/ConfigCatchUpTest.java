@@ -13,9 +13,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -26,15 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
-import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
 import org.quorate.core.files.Roster;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.CertificateRegistry;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
@@ -165,7 +162,6 @@ class ConfigCatchUpTest {
                 apple,
                 new SystemHost(),
                 cluster,
-                cluster,
                 Optional.empty(),
                 new PasswordFile(apple, disk, random),
                 new TokenFile(apple, disk, Clock.systemUTC(), random),
@@ -181,49 +177,24 @@ class ConfigCatchUpTest {
     }
 
     /** A member that answers by what is in its folder. */
-    private record Stored(Path folder) implements Admission, CertificateRegistry {
-        private ChangeFiles files() throws IOException {
-            return new ChangeFiles(folder, HostDisk.of(folder), Clock.systemUTC());
+    private record Stored(Path folder) implements Admission {
+        @Override
+        public StoredConfig config() {
+            return configWithKey().config();
         }
 
-        private String text(String name) {
+        @Override
+        public StoredConfig.WithKey configWithKey() {
             try {
-                return Files.readString(folder.resolve(name));
+                return new ChangeFiles(folder, HostDisk.of(folder), Clock.systemUTC()).readWithKey();
             } catch (IOException unreadable) {
                 throw new AssertionError(unreadable);
             }
         }
 
         @Override
-        public String conf() {
-            return text("corosync.conf");
-        }
-
-        @Override
-        public String roster() {
-            return text("roster.json");
-        }
-
-        @Override
-        public byte[] key() {
-            return ConfFile.key(ConfFile.read(folder.resolve("corosync.conf")));
-        }
-
-        @Override
-        public SortedMap<String, String> keys() {
-            try {
-                Roster roster = files().roster();
-                return new TreeMap<>(Map.of(
-                        "apple", ChangeFiles.key(roster.nodes().get(1)),
-                        "pear", ChangeFiles.key(roster.nodes().get(2))));
-            } catch (IOException unreadable) {
-                throw new AssertionError(unreadable);
-            }
-        }
-
-        @Override
-        public List<String> revoked() {
-            return List.of();
+        public boolean isCurrent() {
+            return true;
         }
 
         @Override

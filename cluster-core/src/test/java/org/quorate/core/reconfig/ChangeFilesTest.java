@@ -4,20 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.core.config.CorosyncConf;
@@ -27,6 +37,7 @@ import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.Roster;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.FailingDisk;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
@@ -66,7 +77,7 @@ class ChangeFilesTest {
         template = folder.resolve("template");
         certificate = new NodeDirectories().make(template, "apple", CONF);
         Files.writeString(template.resolve("ringid_1"), "x");
-        next = committed(NEXT, files(template).roster());
+        next = committed(NEXT, files(template).read().roster());
     }
 
     @Test
@@ -114,7 +125,7 @@ class ChangeFilesTest {
     }
 
     private void assertIsNext(Path node, String where) throws IOException {
-        ChangeFiles.Stored now = files(node).read();
+        StoredConfig now = files(node).read();
         assertThat(now.text()).as(where).isEqualTo(NEXT);
         assertThat(now.rosterText()).as(where).isEqualTo(next.roster());
         assertThat(now.keyId())
@@ -127,11 +138,11 @@ class ChangeFilesTest {
     void aNewerConfigurationIsInstalledWithoutABackup() throws IOException {
         Path node = fresh();
         ChangeFiles files = files(node);
-        assertThat(files.isCurrent(next)).isFalse();
+        assertThat(files.isCurrent(files.read(), next)).isFalse();
         files.install(next);
         assertIsNext(node, "installed");
-        assertThat(files.isCurrent(next)).isTrue();
-        assertThat(files.isCurrent(committed(CONF, files.roster())))
+        assertThat(files.isCurrent(files.read(), next)).isTrue();
+        assertThat(files.isCurrent(files.read(), committed(CONF, files.read().roster())))
                 .as("an older version")
                 .isTrue();
         assertThat(node.resolve("backup")).doesNotExist();
@@ -144,15 +155,99 @@ class ChangeFilesTest {
         files.install(next);
         Files.writeString(node.resolve("corosync.conf"), NEXT + "# by hand\n");
         assertThat(files.read().isEdited()).isTrue();
-        files.install(committed(NEXT, files.roster()));
+        files.install(committed(NEXT, files.read().roster()));
         assertThat(node.resolve("corosync.conf")).hasContent(NEXT);
         assertThat(backups(node)).containsExactly(NEXT + "# by hand\n");
 
         String higher = NEXT.replace("config_version: 2", "config_version: 7");
         Files.writeString(node.resolve("corosync.conf"), higher);
-        assertThat(files.isCurrent(committed(NEXT, files.roster())))
+        assertThat(files.isCurrent(files.read(), committed(NEXT, files.read().roster())))
                 .as("the version decides")
                 .isTrue();
+    }
+
+    @Test
+    void unchangedFilesAreParsedOnce() throws IOException {
+        ChangeFiles files = files(fresh());
+        assertThat(files.conf(next)).isSameAs(files.conf(next));
+        files.install(next);
+        StoredConfig first = files.read();
+        assertThat(files.read().conf()).isSameAs(first.conf());
+        assertThat(files.read().roster()).isSameAs(first.roster());
+        assertThat(files.read().settings()).isSameAs(first.settings());
+        assertThat(files.conf(next)).isSameAs(first.conf());
+    }
+
+    @Test
+    void anEditThatKeepsTheSizeAndTheTimeOfAFileIsNoticed() throws IOException {
+        Path node = fresh();
+        ChangeFiles files = files(node);
+        files.install(next);
+        StoredConfig before = files.read();
+
+        overwrite(node.resolve("corosync.conf"), NEXT.replace("config_version: 2", "config_version: 3"));
+        assertThat(files.read().version()).isEqualTo(3);
+        assertThat(files.read().isEdited()).isTrue();
+        overwrite(node.resolve("roster.json"), next.roster().replace("\"revision\":1", "\"revision\":9"));
+        assertThat(files.read().roster().revision()).isEqualTo(9);
+        overwrite(node.resolve("authkey"), "k".repeat(256));
+        assertThat(files.read().keyId()).isNotEqualTo(before.keyId());
+    }
+
+    @Test
+    void aFileThatIsDamagedAfterAReadIsRefusedUntilItIsRepaired() throws IOException {
+        Path node = fresh();
+        ChangeFiles files = files(node);
+        files.install(next);
+        String digest = files.read().digest();
+        for (String name : List.of("corosync.conf", "roster.json")) {
+            String good = Files.readString(node.resolve(name));
+            overwrite(node.resolve(name), good.replace('}', ' '));
+            for (int attempt = 0; attempt < 2; attempt++)
+                assertThatThrownBy(files::read)
+                        .isInstanceOf(ClusterException.class)
+                        .hasMessageContaining(name);
+            overwrite(node.resolve(name), good);
+            assertThat(files.read().digest()).isEqualTo(digest);
+        }
+    }
+
+    /** Changes nothing but the content. */
+    private static void overwrite(Path file, String text) throws IOException {
+        assertThat(file).hasSize(text.length());
+        FileTime time = Files.getLastModifiedTime(file);
+        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(file, text);
+        Files.setPosixFilePermissions(file, mode);
+        Files.setLastModifiedTime(file, time);
+    }
+
+    @Test
+    @Timeout(60)
+    void aReaderNeverSeesHalfOfAChange() throws Exception {
+        Path node = fresh();
+        Disk host = HostDisk.of(node);
+        ChangeFiles other = files(node);
+        List<FutureTask<StoredConfig>> reads = new ArrayList<>();
+        InvocationHandler readAtEachStep = (proxy, method, arguments) -> {
+            FutureTask<StoredConfig> read = new FutureTask<>(other::read);
+            reads.add(read);
+            Thread reader = new Thread(read, "reader");
+            reader.start();
+            while (reader.isAlive() && reader.getState() != Thread.State.BLOCKED) LockSupport.parkNanos(100_000);
+            return method.invoke(host, arguments);
+        };
+        files(node, (Disk) Proxy.newProxyInstance(
+                        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, readAtEachStep))
+                .install(next);
+
+        assertIsNext(node, "installed");
+        assertThat(reads).hasSizeGreaterThan(10);
+        for (FutureTask<StoredConfig> read : reads) {
+            assertThat(read.get().digest()).isEqualTo(other.read().digest());
+            assertThat(read.get().keyId()).isEqualTo(other.read().keyId());
+        }
     }
 
     @Test
@@ -207,7 +302,7 @@ class ChangeFilesTest {
         ChangeFiles files = files(node);
         files.install(next);
         Files.writeString(node.resolve("corosync.conf"), NEXT + "# by hand\n");
-        String newer = committed(NEXT, files.roster()).roster();
+        String newer = committed(NEXT, files.read().roster()).roster();
         byte[] key = new byte[256];
         assertThat(files.renew(NEXT, newer, key)).isTrue();
         assertThat(node.resolve("corosync.conf")).hasContent(NEXT);

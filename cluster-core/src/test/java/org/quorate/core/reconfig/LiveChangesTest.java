@@ -342,9 +342,9 @@ class LiveChangesTest {
             lab.awaitTogether(2);
             assertThat(key(lab, 1)).isNotEqualTo(former).isEqualTo(key(lab, 2));
             assertThat(key(lab, 3)).isEqualTo(former);
-            assertThat(lab.service(2).roster().retiredIds()).containsExactly(3);
-            assertThat(lab.service(2).roster().revoked()).hasSize(1);
-            assertThat(lab.service(2).roster().nodes()).containsOnlyKeys(1, 2);
+            assertThat(lab.service(2).stored().roster().retiredIds()).containsExactly(3);
+            assertThat(lab.service(2).stored().roster().revoked()).hasSize(1);
+            assertThat(lab.service(2).stored().roster().nodes()).containsOnlyKeys(1, 2);
             assertThat(lab.status(2).configVersion()).isEqualTo(2);
             assertThat(lab.status(2).quorum().expectedVotes()).isEqualTo(2);
         }
@@ -387,7 +387,7 @@ class LiveChangesTest {
                     1,
                     false);
             get(service.admit(request, pem, PLAIN));
-            assertThat(service.roster().pendingVotes()).isEqualTo(Map.of(2, 1));
+            assertThat(service.stored().roster().pendingVotes()).isEqualTo(Map.of(2, 1));
             assertThat(lab.status(1).quorum().isQuorate()).isTrue();
             assertThat(lab.status(1).quorum().expectedVotes()).isEqualTo(1);
             String given = key(lab, 1);

@@ -38,6 +38,7 @@ import org.quorate.core.config.ConfEdit;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.store.tree.Tree;
@@ -116,7 +117,7 @@ final class SimulatedConfigs {
         String text = node(1).files.read().text();
         long version = node(1).files.read().version();
         for (Node each : nodes.values()) {
-            ChangeFiles.Stored stored = each.files.read();
+            StoredConfig stored = each.files.read();
             check(stored.text().equals(text), each + " has another configuration than node 1 in the end");
             check(each.running == version, each + " uses version " + each.running + " of " + version);
             check(each.runningKey.equals(stored.keyId()), each + " does not use its key");
@@ -316,7 +317,7 @@ final class SimulatedConfigs {
             for (Node each : nodes.values()) {
                 if (each == this || !each.isUp || each.partition != partition) continue;
                 try {
-                    ChangeFiles.Stored theirs = each.files.read();
+                    StoredConfig theirs = each.files.read();
                     byte[] key = ConfFile.key(theirs.conf());
                     boolean isNewer = files.renew(theirs.text(), theirs.rosterText(), key);
                     Arrays.fill(key, (byte) 0);
@@ -329,7 +330,7 @@ final class SimulatedConfigs {
 
         /** Uses what is on disk. */
         private void read() {
-            ChangeFiles.Stored stored = files.read();
+            StoredConfig stored = files.read();
             running = stored.version();
             runningKey = stored.keyId();
             String text = texts.get(running);

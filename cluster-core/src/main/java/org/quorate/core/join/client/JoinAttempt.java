@@ -280,7 +280,8 @@ final class JoinAttempt {
             List<MemberAddress> members = Stream.concat(Stream.of(first), given.members().stream())
                     .limit(JoinMessage.Admitted.MAX_MEMBERS)
                     .toList();
-            journal.complete(new JoinRecord(record.port(), record.backup(), members), given, key.secret());
+            journal.complete(
+                    new JoinRecord(record.port(), record.backup(), members), given, result.conf(), key.secret());
             return result;
         } finally {
             given.key().close();

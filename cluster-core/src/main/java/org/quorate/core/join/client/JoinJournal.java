@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ClusterBackup;
 import org.quorate.core.files.ClusterFiles;
 import org.quorate.core.files.Disk;
@@ -111,13 +112,13 @@ final class JoinJournal {
     }
 
     /** Writes everything that the cluster has sent. The last step makes this node a member. */
-    void complete(JoinRecord record, Admitted given, PrivateKey key) throws IOException {
+    void complete(JoinRecord record, Admitted given, CorosyncConf conf, PrivateKey key) throws IOException {
         clusterFiles.writeKey(given.key().copy());
         clusterFiles.writeAuthority(
                 given.authorityKey().copy(), given.authority().getBytes(StandardCharsets.UTF_8));
         clusterFiles.writeNodeKey(Pem.of(key));
         clusterFiles.writeCertificate(given.certificate().getBytes(StandardCharsets.UTF_8));
-        clusterFiles.writeConf(given.conf());
+        clusterFiles.writeConf(conf);
         write(record);
         files.rename(directory.resolve(NodeFiles.JOIN_PENDING), NodeFiles.JOIN_MEMBERS);
     }

@@ -5,20 +5,22 @@ import java.util.List;
 import java.util.Set;
 import org.quorate.ClusterException;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.wire.Applicant;
 
 /** Adds nodes to the cluster. Every method may block and may be called by any thread. */
 public interface Admission {
-    /** Returns the text of the cluster's current corosync.conf. */
-    String conf();
+    /** Returns the cluster's current configuration, with the keys of its members. */
+    StoredConfig config();
 
-    /** Returns the roster that belongs to {@link #conf}, the text of {@code roster.json}; empty if there is none. */
-    default String roster() {
-        return "";
-    }
+    /** Returns the cluster's current configuration and the cluster key that belongs to it. */
+    StoredConfig.WithKey configWithKey();
 
-    /** Returns the cluster's current key. The caller wipes the array. */
-    byte[] key();
+    /**
+     * Returns whether {@link #config} is up to date. A member without quorum may have missed that a node was added or
+     * removed, so it never reports a node as removed.
+     */
+    boolean isCurrent();
 
     /** Returns the IDs of listed nodes that are not reachable now. */
     default Set<Integer> absent() {
@@ -53,10 +55,9 @@ public interface Admission {
         /**
          * The node is a member.
          *
-         * @param conf the text of corosync.conf with the node
          * @param warnings messages for the new node's operator
          */
-        record Admitted(String conf, List<String> warnings) implements Outcome {
+        record Admitted(List<String> warnings) implements Outcome {
             public Admitted {
                 warnings = List.copyOf(warnings);
             }

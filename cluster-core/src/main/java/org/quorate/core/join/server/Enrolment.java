@@ -16,8 +16,8 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
-import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.Secret;
@@ -59,7 +59,7 @@ final class Enrolment {
     }
 
     private boolean hasAddressOf(Applicant wanted, InetAddress source) {
-        for (NodeConfig node : nodes()) {
+        for (NodeConfig node : member.admission().config().settings().nodes()) {
             if (!node.name().equals(wanted.name())) continue;
             boolean unchanged = wanted.links().isEmpty()
                     ? List.copyOf(node.addresses().values()).equals(List.of(wanted.address()))
@@ -75,12 +75,6 @@ final class Enrolment {
         } catch (UnknownHostException unresolved) {
             return false;
         }
-    }
-
-    private List<NodeConfig> nodes() {
-        return CorosyncConf.parse(member.admission().conf(), "corosync.conf")
-                .toClusterConfig()
-                .nodes();
     }
 
     /**
@@ -124,7 +118,9 @@ final class Enrolment {
                     false,
                     "the token is for replacing node " + replaced + ", not for " + request.name()
                             + "; join with the node name " + replaced + " or with another token"));
-        context.listed(joiner)
+        List<Problem> ofCluster = member.admission().check(request); // brings the configuration up to date
+        StoredConfig config = member.admission().config();
+        JoinContext.listed(config, joiner)
                 .filter(name -> !name.equals(request.name()))
                 .ifPresent(name -> problems.add(Problem.of(
                         Problem.Code.NAME_INVALID,
@@ -132,16 +128,16 @@ final class Enrolment {
                         "an earlier join has listed this machine as node " + name
                                 + "; join with that node name, or remove it first with 'quorate delnode " + name
                                 + "'")));
-        problems.addAll(member.admission().check(request));
-        problems.addAll(absent());
+        problems.addAll(ofCluster);
+        problems.addAll(absent(config.settings()));
         return problems;
     }
 
     /** Returns one warning for all nodes whose links cannot be tested. */
-    private List<Problem> absent() {
+    private List<Problem> absent(ClusterConfig config) {
         Set<Integer> absent = member.admission().absent();
         if (absent.isEmpty() || member.probes().isEmpty()) return List.of();
-        List<String> names = nodes().stream()
+        List<String> names = config.nodes().stream()
                 .filter(node ->
                         absent.contains(node.id().value()) && !node.name().equals(request.name()))
                 .map(NodeConfig::name)
@@ -156,8 +152,7 @@ final class Enrolment {
     /** Makes the members answer probes, if possible. */
     Probing probe() {
         if (member.probes().isEmpty()) return Probing.NONE;
-        ClusterConfig config =
-                CorosyncConf.parse(member.admission().conf(), "corosync.conf").toClusterConfig();
+        ClusterConfig config = member.admission().config().settings();
         byte[] random = new byte[ProbePlan.KEY_BYTES];
         member.random().nextBytes(random);
         TreeMap<Integer, Integer> ports = new TreeMap<>();

@@ -12,6 +12,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.auth.LoginThrottle;
 import org.quorate.core.join.auth.ScramAuthenticator;
 import org.quorate.core.pki.CertificateAuthority;
@@ -112,16 +113,17 @@ final class JoinContext {
      * Invalidates the credentials that removed nodes know: their tokens, and the password if one of them has used it.
      */
     void deleteCredentialsOfRemoved() {
-        Set<String> removed =
-                member.registry().revoked().stream().map(JoinContext::joiner).collect(Collectors.toSet());
+        Set<String> removed = member.admission().config().revoked().stream()
+                .map(JoinContext::joiner)
+                .collect(Collectors.toSet());
         member.tokens().deleteUsedBy(removed);
         if (member.password().deleteIfUsedBy(removed))
             LOG.warn("deleted the join password, because a removed node knows it; set a new one");
     }
 
     /** Returns the name of the listed node that has the key of {@code joiner}; empty if there is none. */
-    Optional<String> listed(String joiner) {
-        return member.registry().keys().entrySet().stream()
+    static Optional<String> listed(StoredConfig config, String joiner) {
+        return config.keys().entrySet().stream()
                 .filter(each -> joiner(each.getValue()).equals(joiner))
                 .map(Map.Entry::getKey)
                 .findFirst();
@@ -141,8 +143,8 @@ final class JoinContext {
      * Returns whether {@code certificate} belongs to a member. Compares keys, because the certificate may have been
      * renewed.
      */
-    boolean isMember(X509Certificate certificate) {
-        return member.registry().keys().values().stream().anyMatch(key -> Fingerprint.matches(key, certificate));
+    static boolean isMember(StoredConfig config, X509Certificate certificate) {
+        return config.keys().values().stream().anyMatch(key -> Fingerprint.matches(key, certificate));
     }
 
     /**
@@ -151,11 +153,11 @@ final class JoinContext {
      * know yet.
      */
     boolean isRemoved(X509Certificate certificate) {
-        if (!member.registry().isCurrent()) return false;
-        if (member.registry().revoked().stream().anyMatch(each -> Fingerprint.matches(each, certificate))) return true;
+        if (!member.admission().isCurrent()) return false;
+        StoredConfig config = member.admission().config();
+        if (config.revoked().stream().anyMatch(each -> Fingerprint.matches(each, certificate))) return true;
         String name = CommonName.of(certificate);
-        return CorosyncConf.parse(member.admission().conf(), "corosync.conf").toClusterConfig().nodes().stream()
-                .noneMatch(node -> node.name().equals(name));
+        return config.settings().nodes().stream().noneMatch(node -> node.name().equals(name));
     }
 
     /** Returns whether a peer expects another cluster. */

@@ -15,7 +15,6 @@ import org.quorate.core.join.auth.TokenFile;
  * @param directory the data directory of the member
  * @param host the host of the member
  * @param admission the cluster
- * @param registry the certificates of the members
  * @param probes makes the members answer probes; empty if that is not possible
  * @param password the member's join password
  * @param tokens the member's tokens
@@ -27,7 +26,7 @@ public record JoinMember(
         Path directory,
         LocalHost host,
         Admission admission,
-        CertificateRegistry registry,
+
         Optional<MemberProbes> probes,
         PasswordFile password,
         TokenFile tokens,

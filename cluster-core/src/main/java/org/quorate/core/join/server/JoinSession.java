@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.auth.ScramAuthenticator;
 import org.quorate.core.join.auth.ScramServer;
 import org.quorate.core.join.wire.JoinConnection;
@@ -148,16 +149,18 @@ final class JoinSession {
         authenticated = true;
         timeout.set(context.limits().sessionTimeout());
         if (!(question instanceof JoinMessage.Renew)) throw outOfOrder();
-        if (!context.isMember(shown.get())) throw context.isRemoved(shown.get()) ? removed() : unknown();
-        timeout.setKnown();
-        Admission admission = context.member().admission();
-        try (Secret key = Secret.of(admission.key())) {
-            String conf = admission.conf();
-            String roster = admission.roster();
+        StoredConfig.WithKey current = context.member().admission().configWithKey();
+        try (Secret key = Secret.of(current.key())) {
+            StoredConfig config = current.config();
+            if (!JoinContext.isMember(config, shown.get()))
+                throw context.isRemoved(shown.get()) ? removed() : unknown();
+            timeout.setKnown();
+            String conf = config.text();
+            String roster = config.rosterText();
             connection.send(new JoinMessage.Current(
                     conf,
                     key,
-                    Members.of(context.member().registry(), conf, context.node()),
+                    Members.of(config, context.node()),
                     conf.length() + roster.length() > JoinMessage.Current.MAX_TEXT_CHARS ? "" : roster));
         }
         context.count(JoinCounter.RENEWED);
@@ -259,16 +262,17 @@ final class JoinSession {
                     new Refused(JoinRefusal.CHECKS, "the cluster refused the node", 0, refused.problems()));
         Admission.Outcome.Admitted admitted = (Admission.Outcome.Admitted) result.outcome();
         context.count(JoinCounter.ADMITTED);
+        StoredConfig.WithKey current = context.member().admission().configWithKey();
         byte[] authorityKey = Pem.of(result.signer().key());
-        try (Secret key = Secret.of(context.member().admission().key());
+        try (Secret key = Secret.of(current.key());
                 Secret signing = Secret.of(authorityKey)) {
             connection.send(new JoinMessage.Admitted(
-                    admitted.conf(),
+                    current.config().text(),
                     key,
                     Pem.string(context.authority()),
                     signing,
                     Pem.string(result.certificate()),
-                    Members.of(context.member().registry(), admitted.conf(), context.node()),
+                    Members.of(current.config(), context.node()),
                     admitted.warnings()));
         } finally {
             Arrays.fill(authorityKey, (byte) 0);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.quorate.NodeConfig;
-import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.MemberAddress;
 
@@ -12,11 +12,10 @@ import org.quorate.core.join.wire.MemberAddress;
 final class Members {
     private Members() {}
 
-    static List<MemberAddress> of(CertificateRegistry registry, String conf, String first) {
-        SortedMap<String, String> keys = registry.keys();
+    static List<MemberAddress> of(StoredConfig config, String first) {
+        SortedMap<String, String> keys = config.keys();
         List<MemberAddress> all = new ArrayList<>();
-        for (NodeConfig node :
-                CorosyncConf.parse(conf, "corosync.conf").toClusterConfig().nodes()) {
+        for (NodeConfig node : config.settings().nodes()) {
             String fingerprint = keys.get(node.name());
             if (fingerprint == null) continue;
             MemberAddress member = new MemberAddress(
