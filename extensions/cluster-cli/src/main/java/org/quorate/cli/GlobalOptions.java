@@ -14,7 +14,10 @@ class GlobalOptions {
             description = "data directory of the node")
     protected @Nullable Path dataDir;
 
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "print a stack trace after a failure")
+    @Option(
+            names = "--verbose",
+            scope = ScopeType.INHERIT,
+            description = "print a stack trace after a failure, and the events of the quickstart")
     protected boolean verbose;
 
     @Option(

@@ -101,6 +101,8 @@ public final class Main extends GlobalOptions implements Runnable {
         if (System.getProperty(LOG_LEVEL) == null) System.setProperty(LOG_LEVEL, logLevel(Arrays.asList(args)));
         System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
         System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd HH:mm:ss.SSS");
+        // Netty warns on a host without a network card, although it needs that address only for names in its log.
+        System.setProperty("org.slf4j.simpleLogger.log.io.netty.util.internal.MacAddressUtil", "error");
         StandardOutput output = new StandardOutput();
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         System.setErr(new LogStream(new FileOutputStream(FileDescriptor.err)));

@@ -14,8 +14,8 @@ final class QuickstartCommand extends QuorateCommand implements Callable<Integer
 
     @Override
     public Integer call() {
-        if (arbiter) ArbiterQuickstart.run(out());
-        else Quickstart.run(out());
+        if (arbiter) ArbiterQuickstart.run(out(), isVerbose());
+        else Quickstart.run(out(), isVerbose());
         return 0;
     }
 }

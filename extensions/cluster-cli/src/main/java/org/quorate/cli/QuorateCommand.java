@@ -46,6 +46,10 @@ abstract class QuorateCommand {
         return Optional.ofNullable(((GlobalOptions) spec().root().userObject()).dataDir);
     }
 
+    final boolean isVerbose() {
+        return ((GlobalOptions) spec().root().userObject()).verbose;
+    }
+
     final Path dataDir() {
         return optionalDataDir()
                 .orElseThrow(() -> wrongUsage("Missing option --data-dir D: the data directory of the node"));

@@ -9,12 +9,15 @@ import java.util.Optional;
 import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
+import org.quorate.LinkConfig;
+import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumDeviceStatus.Vote;
 import org.quorate.TotemConfig;
 import org.quorate.agent.Failures;
 import org.quorate.agent.report.StatusText;
+import org.quorate.cli.scratch.LoopbackTransport;
 import org.quorate.cli.scratch.TemporaryDirectory;
 
 /**
@@ -23,37 +26,44 @@ import org.quorate.cli.scratch.TemporaryDirectory;
  */
 public final class ArbiterQuickstart {
     private static final List<NodeId> BOTH = List.of(NodeId.of(1), NodeId.of(2));
-    private static final String LOOPBACK = "127.0.0.1";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TOKEN = Duration.ofMillis(1500);
 
-    private final PrintWriter out;
+    private static final String NEXT_STEPS = """
+
+            Next, run an arbiter on a third machine, and point a cluster of two at it:
+              %1$s qnetd --help
+              %1$s qdevice setup --help
+            """;
+
+    private final Narrator narrator;
     private final CuttableWire wire;
     private final Arbiter arbiter;
     private final ExampleClock clock = new ExampleClock();
     private final ClusterKey key = ClusterKey.generate();
 
-    private ArbiterQuickstart(PrintWriter out, CuttableWire wire, Arbiter arbiter) {
-        this.out = out;
+    private ArbiterQuickstart(PrintWriter out, boolean verbose, CuttableWire wire, Arbiter arbiter) {
+        this.narrator = new Narrator(out, clock, verbose);
         this.wire = wire;
         this.arbiter = arbiter;
     }
 
     /**
-     * Runs the example and prints its events to {@code out}. Takes less than a minute.
+     * Runs the example and prints its steps to {@code out}. Takes a few seconds, and fails after a minute.
      *
-     * @throws QuickstartFailure if a step fails
+     * @param verbose whether to print the events of the nodes, too
+     * @throws QuickstartFailure with the events, if a step fails
      */
-    public static void run(PrintWriter out) {
+    public static void run(PrintWriter out, boolean verbose) {
         try (TemporaryDirectory directory = TemporaryDirectory.create("quorate-arbiter-");
                 CuttableWire wire = CuttableWire.open(BOTH.size(), 1);
                 Arbiter arbiter = Arbiter.builder()
                         .dataDir(directory.path().resolve("arbiter"))
-                        .address(LOOPBACK)
+                        .address(LoopbackTransport.ADDRESS)
                         .port(0)
                         .setupPort(0)
                         .allowPlaintext()
                         .start()) {
-            new ArbiterQuickstart(out, wire, arbiter).run(directory.path());
+            new ArbiterQuickstart(out, verbose, wire, arbiter).run(directory.path());
         } catch (IOException e) {
             throw new QuickstartFailure("cannot use a temporary directory: " + Failures.message(e));
         }
@@ -62,48 +72,47 @@ public final class ArbiterQuickstart {
     private void run(Path directory) {
         ObservedNode one = node(BOTH.get(0), directory);
         ObservedNode two = node(BOTH.get(1), directory);
-        try {
+        narrator.print("Starting two nodes and an arbiter in this process.\n");
+        narrator.tell(List.of(one, two), () -> {
             one.start();
             two.start();
             awaitTogether(one, two);
-            say("Two nodes and an arbiter have one vote each.\n"
-                    + StatusText.nodes(one.status()).stripTrailing());
+            two.awaitReady();
+            // A read follows the token, so that node 1 has heard of the vote of node 2 afterwards.
+            one.await("the newest state", one.node().store().latest());
+            narrator.step("Two nodes and an arbiter have one vote each.");
+            narrator.print(StatusText.nodes(one.status()));
             kill(one, two);
             cut(one, two);
-            say("All steps succeeded.");
-        } finally {
-            one.close();
-            two.close();
-        }
+        });
+        narrator.print(NEXT_STEPS.formatted(Narrator.COMMAND));
     }
 
     /** The wire needs a fixed configuration. An application calls {@code setQuorumDevice}, which also sets up TLS. */
     private ObservedNode node(NodeId self, Path directory) {
         ClusterConfig.Builder config = ClusterConfig.builder("quickstart")
-                .totem(TotemConfig.DEFAULT.withToken(Duration.ofMillis(1500), Duration.ZERO))
-                .link(wire.link(0))
+                .totem(TotemConfig.DEFAULT.withToken(TOKEN, Duration.ZERO))
+                .link(LinkConfig.of(0))
                 .quorumOption("device.model", "net")
                 .quorumOption("device.votes", "1")
-                .quorumOption("device.net.host", LOOPBACK)
+                .quorumOption("device.net.host", LoopbackTransport.ADDRESS)
                 .quorumOption("device.net.port", Integer.toString(arbiter.port()))
                 .quorumOption("device.net.tls", "off");
-        for (NodeId node : BOTH) config.node(wire.entry(self, node));
-        return new ObservedNode(self, config.build(), key, directory.resolve("node-" + self), clock);
+        for (NodeId node : BOTH) config.node(NodeConfig.of(node.value(), "node-" + node, LoopbackTransport.ADDRESS));
+        return new ObservedNode(self, config.build(), key, wire, directory, clock);
     }
 
     private void kill(ObservedNode victim, ObservedNode survivor) {
-        say("Node " + victim.id() + " is killed: it stops without notifying the other node.");
-        wire.cutNode(victim.id());
-        victim.close();
+        narrator.step("Node " + victim.id() + " dies without a word to the other node.");
+        victim.kill();
         awaitAlone(survivor, Vote.GRANTED);
-        wire.restoreNode(victim.id());
-        victim.start();
+        victim.restart();
         awaitTogether(victim, survivor);
-        say("Node " + victim.id() + " was restarted and is a member again.");
+        narrator.line("Node " + victim.id() + " was restarted and is a member again.");
     }
 
     private void cut(ObservedNode lowest, ObservedNode other) {
-        say("The link between the nodes is cut. Both are alive and reach the arbiter, which chooses the lowest id.");
+        narrator.step("The link between the nodes is cut. Both reach the arbiter, which chooses the lowest id.");
         wire.cutLink(0);
         awaitAlone(lowest, Vote.GRANTED);
         awaitAlone(other, Vote.WITHHELD);
@@ -113,11 +122,10 @@ public final class ArbiterQuickstart {
         boolean continues = vote == Vote.GRANTED;
         node.await(
                 "itself alone with the vote " + vote,
-                TIMEOUT,
                 () -> node.hasQuorum(quorum -> quorum.missing().size() == 1
                         && quorum.isQuorate() == continues
                         && quorum.device().map(QuorumDeviceStatus::vote).equals(Optional.of(vote))));
-        say("Node " + node.id() + (continues ? " continues. " : " must wait. ")
+        narrator.line("Node " + node.id() + (continues ? " continues. " : " must wait. ")
                 + node.status().quorum().message());
     }
 
@@ -125,12 +133,6 @@ public final class ArbiterQuickstart {
         for (ObservedNode node : nodes)
             node.await(
                     "all three votes",
-                    TIMEOUT,
                     () -> node.hasQuorum(quorum -> quorum.state().totalVotes() == 3));
-    }
-
-    private void say(String text) {
-        out.print("\n[" + clock.now() + "] " + text + "\n");
-        out.flush();
     }
 }

@@ -2,54 +2,50 @@ package org.quorate.cli.quickstart;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.net.UnknownHostException;
+import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.quorate.LinkConfig;
-import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.cli.scratch.LoopbackTransport;
+import org.quorate.spi.LinkTransport;
 
 /**
  * Forwards all packets between the nodes, and can drop those of a link or node. For the nodes this looks like a cut
- * cable.
+ * cable or a killed process. Thread-safe.
  *
- * <p>Addresses are 127.LINK.VIEWER.NODE. A node listens at 127.LINK.0.NODE. Node 1 knows node 2 as 127.LINK.1.2, which
- * is a socket of this class. A packet that arrives there is forwarded to 127.LINK.0.2 from 127.LINK.2.1, the address by
- * which node 2 knows node 1. All addresses of a link use the same port. Needs a system on which all of 127.0.0.0/8 is
- * local, such as Linux.
+ * <p>Everything is on 127.0.0.1. Node 1 knows node 2 by the port of a socket of this class. A packet that arrives there
+ * is forwarded to the port of node 2, from the socket by which node 2 knows node 1.
  */
 final class CuttableWire implements AutoCloseable {
-    private final int nodes;
-    private final int[] ports;
     private final Selector selector;
     private final Map<Cable, DatagramChannel> sockets = new HashMap<>();
-    private final Set<Integer> cutLinks = ConcurrentHashMap.newKeySet();
-    private final Set<Integer> cutNodes = ConcurrentHashMap.newKeySet();
+    private final Map<Cable, InetSocketAddress> addresses = new HashMap<>();
+    private final Set<Integer> cutLinks = new HashSet<>();
+    private final Set<NodeId> killed = new HashSet<>();
     private final Thread thread;
 
-    /** The path from {@code viewer} to {@code target} over {@code link}; each has a socket. */
-    private record Cable(int link, int viewer, int target) {
+    /** The path from {@code viewer} to {@code target} over {@code link}. The path to itself is a node's own socket. */
+    private record Cable(int link, NodeId viewer, NodeId target) {
         Cable reversed() {
             return new Cable(link, target, viewer);
         }
+
+        Cable end() {
+            return new Cable(link, target, target);
+        }
     }
 
-    private CuttableWire(int nodes, int[] ports, Selector selector) {
-        this.nodes = nodes;
-        this.ports = ports;
+    private CuttableWire(Selector selector) {
         this.selector = selector;
         thread = new Thread(this::forward, "quickstart-wire");
         thread.setDaemon(true);
@@ -57,12 +53,10 @@ final class CuttableWire implements AutoCloseable {
 
     /** Connects nodes 1 to {@code nodes} on free ports. */
     static CuttableWire open(int nodes, int links) {
-        int[] ports = new int[links];
         try {
-            for (int link = 0; link < links; link++) ports[link] = freePort(link);
-            CuttableWire wire = new CuttableWire(nodes, ports, Selector.open());
+            CuttableWire wire = new CuttableWire(Selector.open());
             try {
-                wire.bind();
+                wire.bind(nodes, links);
             } catch (IOException e) {
                 wire.close();
                 throw e;
@@ -70,41 +64,50 @@ final class CuttableWire implements AutoCloseable {
             wire.thread.start();
             return wire;
         } catch (IOException e) {
-            throw new QuickstartFailure("cannot open the loopback sockets of the example: " + e.getMessage());
+            throw new QuickstartFailure("cannot open the sockets of the example on " + LoopbackTransport.ADDRESS + ": "
+                    + e.getMessage() + "; check that the loopback interface is up");
         }
     }
 
-    /** Returns the settings of link {@code number}. */
-    LinkConfig link(int number) {
-        return LinkConfig.of(number).withPort(ports[number]);
-    }
-
-    /** Returns the entry of {@code target} in the node list of {@code viewer}. */
-    NodeConfig entry(NodeId viewer, NodeId target) {
-        TreeMap<Integer, String> addresses = new TreeMap<>();
-        for (int link = 0; link < ports.length; link++)
-            addresses.put(link, text(link, viewer.equals(target) ? 0 : viewer.value(), target.value()));
-        return new NodeConfig(target, "node-" + target, 1, addresses, Map.of());
+    /** Returns the transport that plugs a node into this wire. */
+    LinkTransport transport() {
+        return new LoopbackTransport((link, viewer, target) ->
+                address(new Cable(link, viewer, target)).getPort());
     }
 
     /** Drops all packets of {@code link}. */
-    void cutLink(int link) {
+    synchronized void cutLink(int link) {
         cutLinks.add(link);
     }
 
     /** Undoes {@link #cutLink}. */
-    void restoreLink(int link) {
+    synchronized void restoreLink(int link) {
         cutLinks.remove(link);
     }
 
-    /** Drops all packets from and to {@code node}. */
-    void cutNode(NodeId node) {
-        cutNodes.add(node.value());
+    /**
+     * Drops all packets of {@code node}, and lets the kernel refuse those to it, as after the end of its process. A
+     * socket that is connected elsewhere refuses packets but keeps its port.
+     */
+    synchronized void kill(NodeId node) {
+        killed.add(node);
+        try {
+            for (Cable cable : sockets.keySet())
+                if (cable.target().equals(node)) socket(cable).connect(address(cable));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Undoes {@link #cutNode}. */
-    void restoreNode(NodeId node) {
-        cutNodes.remove(node.value());
+    /** Undoes {@link #kill}. */
+    synchronized void revive(NodeId node) {
+        killed.remove(node);
+        try {
+            for (Cable cable : sockets.keySet())
+                if (cable.target().equals(node)) socket(cable).disconnect();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -120,18 +123,22 @@ final class CuttableWire implements AutoCloseable {
         }
     }
 
-    private void bind() throws IOException {
-        for (int link = 0; link < ports.length; link++)
+    private void bind(int nodes, int links) throws IOException {
+        int[] ports = LoopbackTransport.freePorts(links * nodes * nodes);
+        int next = 0;
+        for (int link = 0; link < links; link++)
             for (int viewer = 1; viewer <= nodes; viewer++)
-                for (int target = 1; target <= nodes; target++)
-                    if (viewer != target) bind(new Cable(link, viewer, target));
+                for (int target = 1; target <= nodes; target++) {
+                    Cable cable = new Cable(link, NodeId.of(viewer), NodeId.of(target));
+                    addresses.put(cable, LoopbackTransport.address(ports[next++]));
+                    if (viewer != target) bind(cable);
+                }
     }
 
     private void bind(Cable cable) throws IOException {
-        DatagramChannel socket = DatagramChannel.open();
+        DatagramChannel socket = DatagramChannel.open(StandardProtocolFamily.INET);
         sockets.put(cable, socket);
-        socket.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
-        socket.bind(address(cable.link(), cable.viewer(), cable.target()));
+        socket.bind(address(cable));
         socket.configureBlocking(false);
         socket.register(selector, SelectionKey.OP_READ, cable);
     }
@@ -140,11 +147,9 @@ final class CuttableWire implements AutoCloseable {
         ByteBuffer packet = ByteBuffer.allocateDirect(65_536);
         try {
             while (selector.isOpen()) {
-                selector.select();
-                if (!selector.isOpen()) return;
-                for (SelectionKey key : selector.selectedKeys())
-                    if (key.attachment() instanceof Cable cable) drain(cable, packet);
-                selector.selectedKeys().clear();
+                selector.select(key -> {
+                    if (key.attachment() instanceof Cable cable) forward(cable, packet);
+                });
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -153,41 +158,22 @@ final class CuttableWire implements AutoCloseable {
         }
     }
 
-    private void drain(Cable cable, ByteBuffer packet) throws IOException {
-        DatagramChannel in = socket(cable);
-        DatagramChannel out = socket(cable.reversed());
-        InetSocketAddress destination = address(cable.link(), 0, cable.target());
-        InetSocketAddress source = address(cable.link(), 0, cable.viewer());
-        for (packet.clear(); in.receive(packet) instanceof InetSocketAddress from; packet.clear()) {
-            boolean isCut = cutLinks.contains(cable.link())
-                    || cutNodes.contains(cable.viewer())
-                    || cutNodes.contains(cable.target());
-            if (isCut || !from.getAddress().equals(source.getAddress())) continue;
-            out.send(packet.flip(), destination);
+    private synchronized void forward(Cable cable, ByteBuffer packet) {
+        boolean isCut =
+                cutLinks.contains(cable.link()) || killed.contains(cable.viewer()) || killed.contains(cable.target());
+        try {
+            while (socket(cable).receive(packet.clear()) != null)
+                if (!isCut) socket(cable.reversed()).send(packet.flip(), address(cable.end()));
+        } catch (IOException lost) {
+            // A network loses packets, too: for example those that are too long for it.
         }
     }
 
     private DatagramChannel socket(Cable cable) {
-        DatagramChannel socket = sockets.get(cable);
-        if (socket == null) throw new IllegalStateException("no socket for " + cable);
-        return socket;
+        return Objects.requireNonNull(sockets.get(cable));
     }
 
-    private InetSocketAddress address(int link, int viewer, int target) throws UnknownHostException {
-        return new InetSocketAddress(loopback(link, viewer, target), ports[link]);
-    }
-
-    private static InetAddress loopback(int link, int viewer, int target) throws UnknownHostException {
-        return InetAddress.getByAddress(new byte[] {127, (byte) link, (byte) viewer, (byte) target});
-    }
-
-    private static String text(int link, int viewer, int target) {
-        return "127." + link + "." + viewer + "." + target;
-    }
-
-    private static int freePort(int link) throws IOException {
-        try (DatagramSocket probe = new DatagramSocket(new InetSocketAddress(loopback(link, 0, 1), 0))) {
-            return probe.getLocalPort();
-        }
+    private InetSocketAddress address(Cable cable) {
+        return Objects.requireNonNull(addresses.get(cable));
     }
 }

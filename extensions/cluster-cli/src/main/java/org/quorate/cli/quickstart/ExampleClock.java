@@ -27,10 +27,10 @@ final class ExampleClock {
 
     /** Returns the elapsed time, such as {@code +1.234 s}. */
     String now() {
-        return "+" + seconds(elapsed());
+        return String.format(Locale.ROOT, "+%.3f s", elapsed().toNanos() / 1e9);
     }
 
     static String seconds(Duration duration) {
-        return String.format(Locale.ROOT, "%.3f s", duration.toNanos() / 1e9);
+        return String.format(Locale.ROOT, "%.2f s", duration.toNanos() / 1e9);
     }
 }

@@ -5,11 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,6 +32,7 @@ import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.View;
+import org.quorate.agent.Failures;
 
 /**
  * One node of the example, with a log of its events. Callbacks run on the node's thread; this object's monitor guards
@@ -36,26 +40,33 @@ import org.quorate.View;
  */
 final class ObservedNode implements ClusterListener, GroupListener {
     private static final String GROUP = "orders";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long POLL_NANOS = 5_000_000L;
 
     private final NodeId id;
     private final ClusterConfig config;
     private final ClusterKey key;
+    private final CuttableWire wire;
     private final Path dataDir;
     private final ExampleClock clock;
     private final List<String> log = new ArrayList<>();
     private final List<String> messages = new ArrayList<>();
     private final Map<String, Boolean> links = new TreeMap<>();
     private CompletableFuture<ClusterManager> running = new CompletableFuture<>();
+    private CompletableFuture<Void> dying = CompletableFuture.completedFuture(null);
     private @Nullable Group group;
     private @Nullable View view;
     private @Nullable Quorum quorum;
     private int groupSize;
 
-    ObservedNode(NodeId id, ClusterConfig config, ClusterKey key, Path dataDir, ExampleClock clock) {
+    /** The node gets a data directory of its own in {@code directory}. */
+    ObservedNode(
+            NodeId id, ClusterConfig config, ClusterKey key, CuttableWire wire, Path directory, ExampleClock clock) {
         this.id = id;
         this.config = config;
         this.key = key;
-        this.dataDir = dataDir;
+        this.wire = wire;
+        this.dataDir = directory.resolve("node-" + id);
         this.clock = clock;
         running.cancel(false);
     }
@@ -64,7 +75,7 @@ final class ObservedNode implements ClusterListener, GroupListener {
         return id;
     }
 
-    /** Starts the node, again if it was closed; does not wait. */
+    /** Starts the node; does not wait. */
     synchronized void start() {
         note("starting");
         links.clear();
@@ -76,11 +87,30 @@ final class ObservedNode implements ClusterListener, GroupListener {
                 .config(config, key)
                 .nodeId(id.value())
                 .dataDir(dataDir)
+                .transport(wire.transport())
                 .listener(this)
                 .startAsync();
         running.whenComplete((node, failure) -> {
             if (failure != null) note("failed to start: " + failure.getMessage());
         });
+    }
+
+    /** Ends the node as if its process were killed: nothing that it says while it closes reaches the others. */
+    void kill() {
+        note("killed");
+        wire.kill(id);
+        dying = CompletableFuture.runAsync(this::close, task -> new Thread(task, "quickstart-kill").start());
+    }
+
+    /** Starts the node after {@link #kill}. */
+    void restart() {
+        dying.join();
+        wire.revive(id);
+        start();
+    }
+
+    void awaitReady() {
+        await("itself ready", node().whenReady());
     }
 
     /** Joins the group of the example. */
@@ -104,11 +134,19 @@ final class ObservedNode implements ClusterListener, GroupListener {
     }
 
     ClusterStatus status() {
-        try {
-            return node().status().orTimeout(5, TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            throw new QuickstartFailure("node " + id + " did not report its status: " + e.getCause());
+        return await("its status", node().status());
+    }
+
+    /** The versions of the members follow a moment after the view, and no listener is told of them. */
+    ClusterStatus statusWithVersions() {
+        long deadline = clock.deadlineNanos(TIMEOUT);
+        while (System.nanoTime() - deadline < 0) {
+            ClusterStatus status = status();
+            if (status.view().members().stream()
+                    .allMatch(member -> member.version().isPresent())) return status;
+            LockSupport.parkNanos(POLL_NANOS);
         }
+        throw late("the versions of all members");
     }
 
     /** Stops the node. */
@@ -121,24 +159,42 @@ final class ObservedNode implements ClusterListener, GroupListener {
                 .join();
     }
 
-    /**
-     * Waits for {@code condition}, which is evaluated under the monitor. Fails after {@code limit}, naming {@code
-     * what}.
-     */
-    synchronized void await(String what, Duration limit, BooleanSupplier condition) {
-        long deadline = clock.deadlineNanos(limit);
+    /** Waits for the result of {@code step}. A failure names {@code what}. */
+    <T> T await(String what, CompletableFuture<T> step) {
+        try {
+            return step.get(clock.deadlineNanos(TIMEOUT) - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw new QuickstartFailure("node " + id + " did not see " + what + ": "
+                    + Failures.message(Objects.requireNonNullElse(e.getCause(), e)));
+        } catch (TimeoutException e) {
+            throw late(what);
+        } catch (InterruptedException e) {
+            throw interrupted(what);
+        }
+    }
+
+    /** Waits for {@code condition}, which is evaluated under the monitor. A failure names {@code what}. */
+    synchronized void await(String what, BooleanSupplier condition) {
+        long deadline = clock.deadlineNanos(TIMEOUT);
         try {
             while (!condition.getAsBoolean()) {
                 long left = deadline - System.nanoTime();
-                if (left <= 0)
-                    throw new QuickstartFailure(
-                            "node " + id + " did not see " + what + " in time; its events:\n" + events());
+                if (running.isCompletedExceptionally()) node(); // throws with the reason
+                if (left <= 0) throw late(what);
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new QuickstartFailure("interrupted while waiting for " + what);
+            throw interrupted(what);
         }
+    }
+
+    private QuickstartFailure late(String what) {
+        return new QuickstartFailure("node " + id + " did not see " + what + " in time");
+    }
+
+    private static QuickstartFailure interrupted(String what) {
+        Thread.currentThread().interrupt();
+        return new QuickstartFailure("interrupted while waiting for " + what);
     }
 
     synchronized Optional<View> view() {
@@ -194,6 +250,7 @@ final class ObservedNode implements ClusterListener, GroupListener {
     public synchronized void onView(View newView) {
         boolean isNew = view == null || !view.id().equals(newView.id());
         view = newView;
+        notifyAll();
         if (isNew)
             note("view " + newView.id() + ": " + newView.members()
                     + (newView.joined().isEmpty() ? "" : ", joined " + newView.joined())
@@ -220,7 +277,7 @@ final class ObservedNode implements ClusterListener, GroupListener {
 
     @Override
     public synchronized void onMessage(GroupMessage message) {
-        messages.add("node " + message.sender().node() + ": " + message.text());
+        messages.add(message.text());
         notifyAll();
     }
 
@@ -235,7 +292,8 @@ final class ObservedNode implements ClusterListener, GroupListener {
         return running;
     }
 
-    private ClusterManager node() {
-        return starting().join();
+    /** Returns the node when it has started. */
+    ClusterManager node() {
+        return await("its start", starting());
     }
 }

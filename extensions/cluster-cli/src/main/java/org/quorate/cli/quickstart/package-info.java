@@ -1,6 +1,6 @@
 /**
  * A tour of the library that needs no configuration. {@link org.quorate.cli.quickstart.Quickstart} runs three
- * nodes in this JVM over two encrypted links, makes a link and then a node fail, and checks each step.
+ * nodes in this JVM over two encrypted links, makes a node and then a link fail, and checks each step.
  */
 @NullMarked
 package org.quorate.cli.quickstart;

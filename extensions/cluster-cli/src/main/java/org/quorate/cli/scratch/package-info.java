@@ -1,4 +1,4 @@
-/** Directories that a command needs only while it runs. */
+/** Directories and ports that a command needs only while it runs. */
 @NullMarked
 package org.quorate.cli.scratch;
 
