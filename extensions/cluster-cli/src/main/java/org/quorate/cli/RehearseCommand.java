@@ -2,8 +2,6 @@ package org.quorate.cli;
 
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.Callable;
@@ -21,6 +19,7 @@ import org.quorate.NodeConfig;
 import org.quorate.agent.Agent;
 import org.quorate.agent.EventLog;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.cli.scratch.LoopbackTransport;
 import org.quorate.cli.scratch.TemporaryDirectory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,14 +36,11 @@ final class RehearseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         new CommandLine(new AgentCommand()).parseArgs("--conf", "corosync.conf");
-        int port;
-        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int[] ports = LoopbackTransport.freePorts(2);
         try (TemporaryDirectory directory = TemporaryDirectory.create("quorate-rehearsal");
                 EventLog events = new EventLog(new PrintWriter(Writer.nullWriter()), Clock.systemUTC())) {
-            int exitCode = runAgent(directory.path().resolve("agent"), port, events);
-            runPair(directory.path(), port);
+            int exitCode = runAgent(directory.path().resolve("agent"), ports[0], events);
+            runPair(directory.path(), ports);
             return exitCode;
         }
     }
@@ -61,16 +57,17 @@ final class RehearseCommand implements Callable<Integer> {
         return agent.run(new JsonObject()).exitCode();
     }
 
-    private static void runPair(Path directory, int port) throws Exception {
+    private static void runPair(Path directory, int[] ports) throws Exception {
         ClusterConfig config = ClusterConfig.builder("rehearsal")
-                .link(LinkConfig.of(0).withPort(port))
-                .node(NodeConfig.of(1, "one", "127.0.0.1"))
-                .node(NodeConfig.of(2, "two", "127.0.0.2"))
+                .link(LinkConfig.of(0))
+                .node(NodeConfig.of(1, "one", LoopbackTransport.ADDRESS))
+                .node(NodeConfig.of(2, "two", LoopbackTransport.ADDRESS))
                 .build();
         ClusterKey key = ClusterKey.generate();
         IntFunction<ClusterManager> node = id -> ClusterManager.builder()
                 .config(config, key)
                 .nodeId(id)
+                .transport(new LoopbackTransport((link, viewer, target) -> ports[target.value() - 1]))
                 .dataDir(directory.resolve("node" + id))
                 .start();
         try (ClusterManager one = node.apply(1);
