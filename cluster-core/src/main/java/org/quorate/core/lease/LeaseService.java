@@ -2,8 +2,6 @@ package org.quorate.core.lease;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +33,8 @@ import org.quorate.ServiceStatus;
 import org.quorate.SingletonOptions;
 import org.quorate.SingletonService;
 import org.quorate.SingletonTask;
-import org.quorate.core.runtime.EmbeddedClusterManager;
-import org.quorate.core.runtime.NodeLeases;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
 import org.quorate.core.runtime.NodeState;
 import org.quorate.core.store.LeaseDriver;
 import org.quorate.core.store.StoreService;
@@ -49,7 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node's locks, elections and singletons. Has no thread and sends nothing until one is used. Thread-safe. */
-public final class LeaseService implements NodeLeases, LockService {
+public final class LeaseService implements NodeService, LockService {
     /** Prefix of the locks that the nodes use themselves. */
     private static final String INTERNAL = "quorate/";
 
@@ -59,7 +57,7 @@ public final class LeaseService implements NodeLeases, LockService {
     private static final Duration SLOW_START = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(LeaseService.class);
 
-    private final EmbeddedClusterManager node;
+    private final NodeRuntime runtime;
     private final NodeId self;
     private final LeaseDriver driver;
     private final Workers workers;
@@ -76,27 +74,20 @@ public final class LeaseService implements NodeLeases, LockService {
     private final Semaphore starts = new Semaphore(MAX_PARALLEL_STARTS, true);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    private LeaseService(EmbeddedClusterManager node, NodeId self, StoreService store, LeaseSettings settings) {
-        this.node = node;
-        this.self = self;
+    /** Creates the locks of a node that has not started. They are recorded in {@code store}. */
+    public LeaseService(NodeRuntime runtime, StoreService store, LeaseSettings settings) {
+        this.runtime = runtime;
+        self = runtime.id();
         driver = store.leases();
-        workers = new Workers(self, node.callbacks());
+        workers = new Workers(self, runtime.callbacks());
         queries = new Queries(driver);
         holders = new Holders(driver.loop(), workers);
         leases = new LocalLeases(self, store, settings, workers, queries);
-        acquisitions = new Acquisitions(leases, workers, queries, node::inCallback);
-        threadLocks = new ThreadLocks(leases, acquisitions::warnIfHeldByCaller, node::inCallback);
-        notes = new ServiceNotes(node, self, store.forCluster(), driver.loop());
-        services = new ServiceControl(node, store, queries, workers, notes);
-    }
-
-    /** Adds the store and the locks to {@code node}, which has not been started; see {@link StoreService#attach}. */
-    public static void attach(
-            EmbeddedClusterManager node, NodeId self, Optional<Path> dataDir, Clock clock, LeaseSettings settings) {
-        StoreService store = StoreService.attach(node, self, dataDir, clock, settings.leaseTime());
-        LeaseService service = new LeaseService(node, self, store, settings);
-        store.leases().connect(service::perform);
-        node.attach(service);
+        acquisitions = new Acquisitions(leases, workers, queries, runtime::inCallback);
+        threadLocks = new ThreadLocks(leases, acquisitions::warnIfHeldByCaller, runtime::inCallback);
+        notes = new ServiceNotes(runtime.membership(), self, store.forCluster(), driver.loop());
+        services = new ServiceControl(self, runtime.membership(), store, queries, workers, notes);
+        driver.connect(this::perform);
     }
 
     private void perform(LeaseEffect effect) {
@@ -116,11 +107,6 @@ public final class LeaseService implements NodeLeases, LockService {
             throw new IllegalArgumentException(
                     "names that begin with " + INTERNAL + " are reserved; choose another one");
         return name;
-    }
-
-    @Override
-    public LockService locks() {
-        return this;
     }
 
     @Override
@@ -188,7 +174,7 @@ public final class LeaseService implements NodeLeases, LockService {
                 engine.renewalAge(driver.loop().nowNanos()),
                 engine.report().locks().stream()
                         .filter(lock -> !lock.name().startsWith(INTERNAL))
-                        .map(LostHolders.of(node, engine)::correct)
+                        .map(LostHolders.of(runtime.membership().view(), self, engine)::correct)
                         .toList())));
     }
 
@@ -207,12 +193,12 @@ public final class LeaseService implements NodeLeases, LockService {
         return campaign;
     }
 
-    @Override
+    /** See {@link org.quorate.ClusterManager#election}. */
     public LeaderElection election(String name, LockOptions options) {
         return new Election(name, campaign(checked(name), requireNonNull(options), Optional.empty()), holders, closed);
     }
 
-    @Override
+    /** See {@link org.quorate.ClusterManager#singleton}. */
     public SingletonService singleton(String name, SingletonOptions options, SingletonTask task) {
         Campaign campaign = campaign(checked(name), options.lock(), Optional.of(options));
         campaign.start(new ServiceRunner(
@@ -247,7 +233,7 @@ public final class LeaseService implements NodeLeases, LockService {
         };
     }
 
-    @Override
+    /** See {@link org.quorate.ClusterManager#services}. */
     public ServiceAdmin services() {
         return services;
     }
@@ -273,22 +259,25 @@ public final class LeaseService implements NodeLeases, LockService {
         return counters;
     }
 
-    @Override
+    /** Returns why this node's lease time would be too short in {@code config}; empty if it would not. */
     public Optional<String> problemIn(ClusterConfig config) {
         return leases.problemIn(config);
     }
 
-    @Override
+    /** Whether this node holds a lock or waits for one, also for an election or a service. */
     public boolean hasRequests() {
         return leases.hasRequests() || !campaigns.isEmpty(); // a campaign has no request between two terms
     }
 
-    @Override
+    /** Whether a holder has declared how long it needs to stop. */
     public boolean hasDeclaredStopTime() {
         return leases.hasDeclaredStopTime();
     }
 
-    @Override
+    /**
+     * Rejects further requests, asks all holders to stop, and waits for those that have declared a stop time, at most that
+     * long. Several threads may call this.
+     */
     public void stopHolders() {
         leases.stopHolders(stopped());
     }
@@ -297,10 +286,11 @@ public final class LeaseService implements NodeLeases, LockService {
         return new ClusterException(Code.CLOSED, "node " + self + " has stopped");
     }
 
+    /** Stops the holders and gives their locks back, before the store is closed. Blocks up to 2 s. Idempotent. */
     @Override
     public void close() {
         ClusterException why = stopped();
-        leases.close(why, node.state() == NodeState.MEMBER);
+        leases.close(why, runtime.state() == NodeState.MEMBER);
         queries.stop(why);
         closed.complete(null);
         workers.close();

@@ -2,7 +2,6 @@ package org.quorate.core.lease;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorate.ClusterManager;
 import org.quorate.LeaseHolder;
 import org.quorate.LockStatus;
 import org.quorate.Member;
@@ -18,8 +17,8 @@ import org.quorate.core.store.lease.LeaseEngine;
  */
 record LostHolders(View view, NodeId self, boolean hasExpired) {
     /** On the event loop. */
-    static LostHolders of(ClusterManager node, LeaseEngine engine) {
-        return new LostHolders(node.view(), node.self().id(), engine.hasExpiredUnrecorded());
+    static LostHolders of(View view, NodeId self, LeaseEngine engine) {
+        return new LostHolders(view, self, engine.hasExpiredUnrecorded());
     }
 
     LockStatus.Lock correct(LockStatus.Lock lock) {

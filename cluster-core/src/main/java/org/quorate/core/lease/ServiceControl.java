@@ -8,19 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.ServiceAdmin;
 import org.quorate.ServiceStatus;
+import org.quorate.core.runtime.Membership;
 import org.quorate.core.store.StoreService;
 import org.quorate.core.store.lease.LeaseCommand;
 import org.quorate.core.store.lease.LeaseReport;
 import org.quorate.internal.StorePath;
 
 /** Implements {@link ServiceAdmin}: each operation is one command of the log. */
-record ServiceControl(ClusterManager node, StoreService store, Queries queries, Workers workers, ServiceNotes notes)
+record ServiceControl(
+        NodeId self, Membership membership, StoreService store, Queries queries, Workers workers, ServiceNotes notes)
         implements ServiceAdmin {
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -30,8 +31,8 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
     }
 
     private CompletableFuture<ServiceStatus> read() {
-        return queries.read(engine ->
-                LostHolders.of(node, engine).correct(notes.addTo(engine.report().services())));
+        return queries.read(engine -> LostHolders.of(membership.view(), self, engine)
+                .correct(notes.addTo(engine.report().services())));
     }
 
     @Override
@@ -80,7 +81,7 @@ record ServiceControl(ClusterManager node, StoreService store, Queries queries, 
     }
 
     private CompletableFuture<Void> submitFor(String name, LeaseCommand command) {
-        List<String> names = Stream.concat(node.view().members().stream(), node.quorum().missing().stream())
+        List<String> names = Stream.concat(membership.view().members().stream(), membership.quorum().missing().stream())
                 .map(Member::name)
                 .sorted()
                 .toList();

@@ -24,7 +24,7 @@ import org.quorate.ServiceStatus.State;
 import org.quorate.StoreEntry;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.Membership;
 import org.quorate.spi.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ final class ServiceNotes {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNotes.class);
 
-    private final EmbeddedClusterManager node;
+    private final Membership membership;
     private final NodeId self;
     private final ClusterStore store;
     private final EventLoop loop;
@@ -52,8 +52,8 @@ final class ServiceNotes {
     private EventLoop.@Nullable Alarm alarm; // confined to the loop
     private CompletableFuture<?> write = CompletableFuture.completedFuture(null); // confined to the loop
 
-    ServiceNotes(EmbeddedClusterManager node, NodeId self, ClusterStore store, EventLoop loop) {
-        this.node = node;
+    ServiceNotes(Membership membership, NodeId self, ClusterStore store, EventLoop loop) {
+        this.membership = membership;
         this.self = self;
         this.store = store;
         this.loop = loop;
@@ -107,10 +107,10 @@ final class ServiceNotes {
 
     /** Returns {@code table} with the notes of all members. */
     ServiceStatus addTo(ServiceStatus table) {
-        if (!node.hasView()) return table;
+        if (!membership.hasView()) return table;
         SortedMap<String, Service> services = new TreeMap<>();
         for (Service each : table.services()) services.put(each.name(), each);
-        for (Member member : node.view().members()) {
+        for (Member member : membership.view().members()) {
             List<ServiceNote> notes = member.id().equals(self)
                     ? ownNotes()
                     : shared(member.id()).map(ServiceNotes::decode).orElse(List.of());

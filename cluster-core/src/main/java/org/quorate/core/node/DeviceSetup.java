@@ -8,25 +8,27 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
-import org.quorate.ClusterManager;
+import org.quorate.ClusterListener;
+import org.quorate.Quorum;
 import org.quorate.QuorumDeviceConfig;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.Registration;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.join.client.ArbiterClient;
+import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.system.OwnThread;
 
 /** Sets a quorum device up: gets the cluster's certificate, changes the configuration, and waits for the first vote. */
 final class DeviceSetup {
-    private final ClusterManager node;
+    private final NodeRuntime node;
     private final MemberServices services;
     private final QuorumDeviceConfig device;
     private final ChangeOptions options;
     private final long deadlineNanos;
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
-    DeviceSetup(ClusterManager node, MemberServices services, QuorumDeviceConfig device, ChangeOptions options) {
+    DeviceSetup(NodeRuntime node, MemberServices services, QuorumDeviceConfig device, ChangeOptions options) {
         if (device.usesTls()
                 && device.token().isEmpty()
                 && device.certificates().isEmpty())
@@ -79,10 +81,13 @@ final class DeviceSetup {
 
     private CompletableFuture<ChangeReport> awaitVote(ChangeReport report) {
         CompletableFuture<Boolean> voted = new CompletableFuture<>();
-        Registration listener = node.onQuorumChange(quorum -> {
-            if (quorum.device()
-                    .filter(it -> it.vote() == QuorumDeviceStatus.Vote.GRANTED)
-                    .isPresent()) voted.complete(true);
+        Registration listener = node.addListener(new ClusterListener() {
+            @Override
+            public void onQuorumChange(Quorum quorum) {
+                if (quorum.device()
+                        .filter(it -> it.vote() == QuorumDeviceStatus.Vote.GRANTED)
+                        .isPresent()) voted.complete(true);
+            }
         });
         return voted.completeOnTimeout(false, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .thenApplyAsync(
@@ -90,7 +95,8 @@ final class DeviceSetup {
                             listener.close();
                             if (!hasVoted)
                                 warnings.add("the quorum device does not vote yet: "
-                                        + node.quorum()
+                                        + node.membership()
+                                                .quorum()
                                                 .device()
                                                 .map(QuorumDeviceStatus::message)
                                                 .orElse("this node has not reloaded"));

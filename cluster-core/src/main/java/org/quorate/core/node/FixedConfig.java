@@ -3,6 +3,7 @@ package org.quorate.core.node;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.quorate.ClusterConfig;
@@ -18,19 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A fixed node list, given by the application as values or as a corosync.conf, and this node's place in it. */
-record FixedConfig(OptionalInt nodeId, String nodeName, LocalHost host) {
+record FixedConfig(OptionalInt nodeId, String nodeName, Optional<Path> dataDir, LocalHost host) {
     private static final Logger LOG = LoggerFactory.getLogger(FixedConfig.class);
 
     /** Returns the settings of a node with these values. */
     NodeSettings settings(ClusterConfig config, ClusterKey key) {
-        NodeSettings settings = NodeSettings.of(config, self(config, "the configuration"));
-        if (!config.crypto().isOn()) return settings;
-        byte[] secret = key.bytes();
-        try {
-            return settings.key(secret);
-        } finally {
-            Arrays.fill(secret, (byte) 0);
-        }
+        NodeId self = self(config, "the configuration");
+        return new NodeSettings(
+                config, self, config.crypto().isOn() ? key.bytes() : new byte[0], dataDir, Optional.empty());
     }
 
     /** Returns the settings of a node with a corosync.conf, which it reads again when the cluster reloads. Blocks. */
@@ -39,11 +35,12 @@ record FixedConfig(OptionalInt nodeId, String nodeName, LocalHost host) {
         for (String warning : read.warnings()) LOG.warn("{}", warning);
         byte[] key = read.key();
         try {
-            NodeSettings settings = NodeSettings.of(read.config(), self(read.config(), corosyncConf.toString()))
-                    .source(ConfFileSource.of(corosyncConf))
-                    .key(key);
-            read.conf().stateDir().ifPresent(settings::dataDir);
-            return settings;
+            return new NodeSettings(
+                    read.config(),
+                    self(read.config(), corosyncConf.toString()),
+                    key.clone(),
+                    dataDir.or(read.conf()::stateDir),
+                    Optional.of(ConfFileSource.of(corosyncConf)));
         } finally {
             Arrays.fill(key, (byte) 0);
         }

@@ -13,7 +13,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Progress;
 import org.quorate.core.reconfig.ChangeService;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.Membership;
 import org.quorate.core.system.OwnThread;
 
 /**
@@ -23,7 +23,7 @@ import org.quorate.core.system.OwnThread;
 final class LeaveOperation {
     private static final String WHAT = "leaving the cluster";
 
-    private final EmbeddedClusterManager node;
+    private final NodeParts node;
     private final String name;
     private final NodeEnvironment environment;
     private final ChangeOptions options;
@@ -31,12 +31,7 @@ final class LeaveOperation {
     private final CompletableFuture<ChangeReport> left = new CompletableFuture<>();
 
     /** {@code stay} is called if the node does not leave. */
-    LeaveOperation(
-            EmbeddedClusterManager node,
-            String name,
-            NodeEnvironment environment,
-            ChangeOptions options,
-            Runnable stay) {
+    LeaveOperation(NodeParts node, String name, NodeEnvironment environment, ChangeOptions options, Runnable stay) {
         this.node = node;
         this.name = name;
         this.environment = environment;
@@ -49,7 +44,7 @@ final class LeaveOperation {
      * options force it.
      */
     CompletableFuture<ChangeReport> begin(ChangeService changes) {
-        askOthers(node, changes, options)
+        askOthers(node.runtime().membership(), changes, options)
                 .whenComplete((report, refusal) -> OwnThread.newThread(
                                 "cluster-" + name + "-leave", () -> othersAnswered(report, refusal))
                         .start());
@@ -57,8 +52,7 @@ final class LeaveOperation {
     }
 
     /** Lets the other members remove {@code node}; a node that is alone has none. */
-    static CompletableFuture<ChangeReport> askOthers(
-            EmbeddedClusterManager node, ChangeService changes, ChangeOptions options) {
+    static CompletableFuture<ChangeReport> askOthers(Membership node, ChangeService changes, ChangeOptions options) {
         if (node.view().members().size() + node.quorum().missing().size() > 1) return changes.leave(options);
         return CompletableFuture.completedFuture(report(List.of()));
     }

@@ -32,7 +32,8 @@ import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.reconfig.ChangeService;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.ProbingNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +72,8 @@ final class MemberServices implements AutoCloseable {
      * @throws ClusterException if the directory is damaged
      */
     static MemberServices begin(
-            EmbeddedClusterManager node, StoredNode stored, NodeEnvironment environment, Consumer<String> removed) {
+            NodeParts node, StoredNode stored, NodeEnvironment environment, Consumer<String> removed) {
+        NodeRuntime runtime = node.runtime();
         Path dataDir = environment.dataDir();
         LocalHost host = environment.host();
         Clock clock = environment.clock();
@@ -81,8 +83,8 @@ final class MemberServices implements AutoCloseable {
         PasswordFile password = new PasswordFile(dataDir, disk, random);
         TokenFile tokens = new TokenFile(dataDir, disk, clock, random);
         ChangeService changes = new ChangeService(
-                new NodeCluster(node, stored.self()),
-                node.canProbe() ? Optional.of(node) : Optional.empty(),
+                new NodeCluster(node),
+                Optional.of(runtime.probes()).filter(ProbingNode::canProbe),
                 dataDir,
                 host,
                 disk,
@@ -93,8 +95,8 @@ final class MemberServices implements AutoCloseable {
         JoinServer joinPort = null;
         boolean done = false;
         try {
-            probes = new ClusterProbes(node, stored.self(), node);
-            ClusterAdmission admission = new ClusterAdmission(changes, node::status, host);
+            probes = new ClusterProbes(runtime::joinRequestGroup, stored.self(), runtime.probes());
+            ClusterAdmission admission = new ClusterAdmission(changes, runtime::status, host);
             JoinMember member = new JoinMember(
                     dataDir, host, admission, Optional.of(probes), password, tokens, disk, clock, random);
             if (stored.directory().hasCertificate()) joinPort = open(member, where, stored);

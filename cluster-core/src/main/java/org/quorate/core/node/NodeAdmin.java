@@ -13,13 +13,15 @@ import org.quorate.CertificateReport;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
 import org.quorate.ClusterAdmin;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
 import org.quorate.ConfigComparison;
 import org.quorate.CryptoConfig;
 import org.quorate.JoinInfo;
 import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.core.config.ConfEdit;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.callback.NodeFuture;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Durations;
@@ -28,7 +30,7 @@ import org.quorate.internal.Durations;
 final class NodeAdmin implements ClusterAdmin {
     private final Supplier<MemberServices> services;
     private final Function<ChangeOptions, CompletableFuture<ChangeReport>> departure;
-    private final EmbeddedClusterManager node;
+    private final NodeRuntime node;
     private final ChangeOptions options;
 
     /**
@@ -38,19 +40,33 @@ final class NodeAdmin implements ClusterAdmin {
     NodeAdmin(
             Supplier<MemberServices> services,
             Function<ChangeOptions, CompletableFuture<ChangeReport>> departure,
-            EmbeddedClusterManager node) {
+            NodeRuntime node) {
         this(services, departure, node, ChangeOptions.DEFAULT);
     }
 
     private NodeAdmin(
             Supplier<MemberServices> services,
             Function<ChangeOptions, CompletableFuture<ChangeReport>> departure,
-            EmbeddedClusterManager node,
+            NodeRuntime node,
             ChangeOptions options) {
         this.services = services;
         this.departure = departure;
         this.node = node;
         this.options = options;
+    }
+
+    /** Returns the administration of a node with a fixed configuration, which can only reload. */
+    static ClusterAdmin fixed(NodeRuntime node) {
+        Supplier<ClusterException> refusal = () -> new ClusterException(
+                Code.REFUSED,
+                "this node was started with a fixed configuration, so it cannot change the cluster; edit the"
+                        + " corosync.conf of all nodes and reload, or use a node with a data directory only");
+        return new NodeAdmin(
+                () -> {
+                    throw refusal.get();
+                },
+                options -> CompletableFuture.failedFuture(refusal.get()),
+                node);
     }
 
     @Override

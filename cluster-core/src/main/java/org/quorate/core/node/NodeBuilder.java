@@ -5,9 +5,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -36,12 +34,11 @@ import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.lease.LeaseService;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
 import org.quorate.core.node.NodePreparation.Ready;
-import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeSettings;
+import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Durations;
 import org.quorate.spi.LinkTransport;
@@ -64,7 +61,6 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private String nodeName = "";
     private OptionalInt nodeId = OptionalInt.empty();
     private OptionalInt votes = OptionalInt.empty();
-    private final Map<String, String> attributes = new LinkedHashMap<>();
     private @Nullable JoinAddress joinAddress;
     private final List<Link> links = new ArrayList<>();
     private @Nullable String newCluster;
@@ -72,10 +68,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable JoinRequest request;
     private @Nullable Function<FixedConfig, NodeSettings> config;
     private final List<ClusterListener> listeners = new ArrayList<>();
-    private @Nullable Executor callbackExecutor;
-    private @Nullable LinkTransport transport;
-    private @Nullable QuorumProvider quorumProvider;
-    private @Nullable Heuristics heuristics;
+    private RuntimeOptions options = RuntimeOptions.DEFAULT;
     private Duration addressTimeout = Duration.ZERO;
     private Consumer<Progress> progress = step -> {};
     private LeaseSettings leases = LeaseSettings.DEFAULT;
@@ -117,7 +110,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder attribute(String name, String value) {
-        attributes.put(name, value);
+        options = options.withAttribute(name, value);
         return this;
     }
 
@@ -189,7 +182,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder callbackExecutor(Executor executor) {
-        this.callbackExecutor = executor;
+        options = options.withCallbackExecutor(executor);
         return this;
     }
 
@@ -207,19 +200,19 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder heuristics(Heuristics check) {
-        this.heuristics = check;
+        options = options.withHeuristics(check);
         return this;
     }
 
     @Override
     public NodeBuilder transport(LinkTransport instance) {
-        this.transport = instance;
+        options = options.withTransport(instance);
         return this;
     }
 
     @Override
     public NodeBuilder quorumProvider(QuorumProvider instance) {
-        this.quorumProvider = instance;
+        options = options.withQuorumProvider(instance);
         return this;
     }
 
@@ -248,46 +241,40 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (votes.isPresent() || !links.isEmpty() || joinAddress != null)
             throw new IllegalStateException("votes, links and the join address of a node with a configuration come from"
                     + " its node list; remove votes, link and joinAddress, or config");
-        Supplier<NodeSettings> search = () -> fixed.apply(new FixedConfig(nodeId, nodeName, host));
+        Supplier<NodeSettings> search =
+                () -> fixed.apply(new FixedConfig(nodeId, nodeName, Optional.ofNullable(dataDir), host));
         NodeSettings settings = nodeId.isEmpty() && nodeName.isEmpty() ? wait.forNodeList(search) : search.get();
-        settings.config()
-                .node(settings.self())
-                .ifPresent(own -> wait.forOneOf(own.addresses().values()));
-        settings.attributes(attributes);
-        if (dataDir != null) settings.dataDir(dataDir);
-        if (callbackExecutor != null) settings.callbackExecutor(callbackExecutor);
-        if (transport != null) settings.transport(transport);
-        if (quorumProvider != null) settings.quorumProvider(quorumProvider);
-        if (heuristics != null) settings.heuristics(heuristics);
-        EmbeddedClusterManager node = settings.build(complete -> EmbeddedClusterManager.of(complete, clock));
-        node.administer(new FixedAdministration(node));
-        node.exchangeVersions();
-        LeaseService.attach(node, settings.self(), settings.dataDir(), clock, leases);
-        boolean done = false;
         try {
-            node.start();
-            node.awaitFirstView();
-            done = true;
-            return node;
+            settings.config()
+                    .node(settings.self())
+                    .ifPresent(own -> wait.forOneOf(own.addresses().values()));
+            return EmbeddedClusterManager.start(NodeParts.build(settings, options, leases, clock), Optional.empty());
         } finally {
-            if (!done) node.close();
+            settings.wipeKey();
         }
     }
 
     private EmbeddedClusterManager startStored(AddressWait wait) {
         NodeEnvironment environment = environment();
-        NodePreparation stopped = stopped(environment);
+        NodePreparation preparation = preparation(environment);
         if (!NodeDirectory.at(environment.dataDir()).isInCluster())
             wait.forOneOf(links.stream().map(Link::address).toList());
-        Ready ready = stopped.ready();
+        Ready ready = preparation.ready();
         for (String warning : ready.warnings()) LOG.warn("{}: {}", dataDir, warning);
         StoredNode stored = ready.node();
         for (String warning : stored.warnings(clock)) LOG.warn("{}", warning);
         wait.forOneOf(stored.entry().addresses().values());
-        EmbeddedClusterManager node = NodeMaintenance.start(environment, stored);
-        if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
-        else if (!node.nodeStore().hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
-        return node;
+        NodeSettings settings = stored.settings(environment.dataDir());
+        try {
+            NodeParts parts = NodeParts.build(settings, options, leases, clock);
+            EmbeddedClusterManager node =
+                    EmbeddedClusterManager.start(parts, Optional.of(new NodeMaintenance(environment, stored, parts)));
+            if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
+            else if (!parts.store().hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
+            return node;
+        } finally {
+            settings.wipeKey();
+        }
     }
 
     /**
@@ -304,7 +291,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
                         node.self(),
                         forQuorum.toSeconds(),
                         node.quorum().explanation().text());
-            else if (!node.awaitFirstReadiness(forData.minusNanos(System.nanoTime() - begin)))
+            else if (!node.runtime().awaitFirstReadiness(forData.minusNanos(System.nanoTime() - begin)))
                 LOG.warn(
                         "node {} may have no data of the store after {} s. {}",
                         node.self(),
@@ -335,17 +322,11 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 tokenCoefficientMillis,
                 List.copyOf(links),
                 Optional.ofNullable(joinAddress),
-                Map.copyOf(attributes),
-                Optional.ofNullable(callbackExecutor),
-                Optional.ofNullable(transport),
-                Optional.ofNullable(quorumProvider),
-                Optional.ofNullable(heuristics),
-                leases,
                 host,
                 clock);
     }
 
-    private NodePreparation stopped(NodeEnvironment environment) {
+    private NodePreparation preparation(NodeEnvironment environment) {
         return new NodePreparation(environment, Optional.ofNullable(newCluster), Optional.ofNullable(request));
     }
 
@@ -391,7 +372,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
             Optional<Instant> unused = updateCertificate(environment.dataDir(), unrepaired);
         }
         try {
-            return stopped(environment).readyAnew();
+            return preparation(environment).readyAnew();
         } catch (ClusterException damaged) {
             if (damaged.code() != Code.DATA_DIR_UNUSABLE || unrepaired.isEmpty()) throw damaged;
             throw new ClusterException(damaged.code(), String.join("; ", unrepaired), damaged);

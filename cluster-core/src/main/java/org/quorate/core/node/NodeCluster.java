@@ -26,8 +26,8 @@ import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.View;
 import org.quorate.core.reconfig.ChangeCluster;
-import org.quorate.core.runtime.EmbeddedClusterManager;
-import org.quorate.core.runtime.NodeLeases;
+import org.quorate.core.runtime.Membership;
+import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.store.tree.Tree;
 
 /** The cluster of a running node, for changes of its configuration. Thread-safe. */
@@ -35,17 +35,21 @@ public final class NodeCluster implements ChangeCluster {
     private static final Duration STATUS = Duration.ofSeconds(5);
     private static final long PERIOD_MILLIS = 100;
 
-    private final EmbeddedClusterManager node;
+    private final NodeParts parts;
+    private final NodeRuntime node;
+    private final Membership membership;
     private final ClusterStore store;
     private final int self;
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private @Nullable RequestGroup group;
 
-    /** {@code node} has been started, but may not have its first view yet. */
-    public NodeCluster(EmbeddedClusterManager node, NodeId self) {
-        this.node = node;
-        this.store = node.nodeStore().forCluster();
-        this.self = self.value();
+    /** The node has been started, but may not have its first view yet. */
+    public NodeCluster(NodeParts parts) {
+        this.parts = parts;
+        this.node = parts.runtime();
+        this.membership = node.membership();
+        this.store = parts.store().forCluster();
+        this.self = node.id().value();
     }
 
     @Override
@@ -88,8 +92,8 @@ public final class NodeCluster implements ChangeCluster {
     @Override
     public SortedSet<Integer> online() {
         TreeSet<Integer> online = new TreeSet<>();
-        if (!node.hasView()) return online;
-        for (Member member : node.view().members()) online.add(member.id().value());
+        if (!membership.hasView()) return online;
+        for (Member member : membership.view().members()) online.add(member.id().value());
         return online;
     }
 
@@ -102,7 +106,7 @@ public final class NodeCluster implements ChangeCluster {
 
     @Override
     public boolean isQuorate() {
-        return node.hasView() && node.isQuorate();
+        return membership.hasView() && membership.quorum().isQuorate();
     }
 
     @Override
@@ -127,12 +131,12 @@ public final class NodeCluster implements ChangeCluster {
 
     @Override
     public Optional<String> leaseProblem(ClusterConfig config) {
-        return node.attachedLeases().flatMap(leases -> leases.problemIn(config));
+        return parts.leases().problemIn(config);
     }
 
     @Override
     public boolean usesLocks() {
-        return node.attachedLeases().filter(NodeLeases::hasRequests).isPresent();
+        return parts.leases().hasRequests();
     }
 
     @Override
@@ -157,7 +161,7 @@ public final class NodeCluster implements ChangeCluster {
 
     @Override
     public void retire(int leaving, Duration timeout) {
-        Futures.await(node.nodeStore().retire(NodeId.of(leaving)), timeout);
+        Futures.await(parts.store().retire(NodeId.of(leaving)), timeout);
     }
 
     @Override

@@ -4,13 +4,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Executor;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.Heuristics;
 import org.quorate.JoinRequest;
 import org.quorate.Link;
 import org.quorate.NodeConfig;
@@ -19,10 +16,6 @@ import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CreateOptions;
 import org.quorate.core.join.client.JoinOptions;
-import org.quorate.core.lease.LeaseSettings;
-import org.quorate.core.runtime.NodeSettings;
-import org.quorate.spi.LinkTransport;
-import org.quorate.spi.QuorumProvider;
 
 /**
  * What the application has set for a node with a data directory.
@@ -34,12 +27,6 @@ import org.quorate.spi.QuorumProvider;
  * @param tokenCoefficientMillis of a new cluster
  * @param links own addresses in a new cluster
  * @param joinAddress where joining machines connect; empty for the default address and port
- * @param attributes what the node publishes
- * @param callbackExecutor for callbacks
- * @param transport instead of the configured one
- * @param quorumProvider instead of the configured one
- * @param heuristics for the quorum device
- * @param leases lease time and watchdog
  * @param host this host
  * @param clock of this host
  */
@@ -51,12 +38,6 @@ record NodeEnvironment(
         int tokenCoefficientMillis,
         List<Link> links,
         Optional<JoinAddress> joinAddress,
-        Map<String, String> attributes,
-        Optional<Executor> callbackExecutor,
-        Optional<LinkTransport> transport,
-        Optional<QuorumProvider> quorumProvider,
-        Optional<Heuristics> heuristics,
-        LeaseSettings leases,
         LocalHost host,
         Clock clock) {
     /** An address or host name and a TCP port; port 0 selects any free one. */
@@ -79,16 +60,6 @@ record NodeEnvironment(
         for (Link link : links)
             options = options.withLink(link.number(), new LinkParameter(link.address(), link.priority()));
         return options;
-    }
-
-    /** Adds the application's parts to the settings of a node. */
-    NodeSettings apply(NodeSettings settings) {
-        settings.dataDir(dataDir).attributes(attributes);
-        callbackExecutor.ifPresent(settings::callbackExecutor);
-        transport.ifPresent(settings::transport);
-        quorumProvider.ifPresent(settings::quorumProvider);
-        heuristics.ifPresent(settings::heuristics);
-        return settings;
     }
 
     /** Returns the address of the join port; unresolved if the host name is unknown. */

@@ -2,7 +2,6 @@ package org.quorate.core.node;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -15,10 +14,10 @@ import org.quorate.ChangeReport;
 import org.quorate.ClusterAdmin;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.core.lease.LeaseService;
+import org.quorate.Quorum;
 import org.quorate.core.reconfig.ChangeService;
-import org.quorate.core.runtime.Administration;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
 import org.quorate.core.runtime.NodeState;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.ServiceLoop;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * What a data directory adds to its running node: it accepts joining nodes, changes the configuration, and detects that
  * this is outdated or that the node was removed. Thread-safe.
  */
-final class NodeMaintenance implements Administration {
+final class NodeMaintenance implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
 
     private static final Duration CATCH_UP_PERIOD = Duration.ofSeconds(5);
@@ -37,7 +36,8 @@ final class NodeMaintenance implements Administration {
 
     private final NodeEnvironment environment;
     private final StoredNode node;
-    private final EmbeddedClusterManager inner;
+    private final NodeParts parts;
+    private final NodeRuntime runtime;
     private final NodeAdmin admin;
     private volatile @Nullable MemberServices services;
     private final AtomicBoolean leaving = new AtomicBoolean();
@@ -48,43 +48,19 @@ final class NodeMaintenance implements Administration {
     private volatile boolean closed;
     private volatile @Nullable Thread catchUpThread;
 
-    private NodeMaintenance(NodeEnvironment environment, StoredNode node, EmbeddedClusterManager inner) {
+    NodeMaintenance(NodeEnvironment environment, StoredNode node, NodeParts parts) {
         this.environment = environment;
         this.node = node;
-        this.inner = inner;
-        this.admin = new NodeAdmin(this::services, this::leave, inner);
-    }
-
-    /**
-     * Starts a node and waits for its first view.
-     *
-     * @throws ClusterException if it cannot start; then it has released its resources
-     */
-    static EmbeddedClusterManager start(NodeEnvironment environment, StoredNode node) {
-        EmbeddedClusterManager inner = node.build(environment);
-        NodeMaintenance running = new NodeMaintenance(environment, node, inner);
-        inner.administer(running);
-        inner.exchangeVersions();
-        LeaseService.attach(
-                inner, node.self(), Optional.of(environment.dataDir()), environment.clock(), environment.leases());
-        boolean done = false;
-        try {
-            inner.start();
-            running.begin();
-            inner.awaitFirstView();
-            if (environment.canCatchUp()) running.catchUp();
-            done = true;
-            return inner;
-        } finally {
-            if (!done) inner.close();
-        }
+        this.parts = parts;
+        this.runtime = parts.runtime();
+        this.admin = new NodeAdmin(this::services, this::leave, runtime);
     }
 
     /** Starts the services, unless the node has already failed. */
-    private void begin() {
+    void begin() {
         if (isStopped()) return;
         try {
-            MemberServices begun = MemberServices.begin(inner, node, environment, this::removed);
+            MemberServices begun = MemberServices.begin(parts, node, environment, this::removed);
             services = begun;
             if (closed) begun.close(); // the node has failed meanwhile
         } catch (ClusterException refused) {
@@ -103,8 +79,7 @@ final class NodeMaintenance implements Administration {
                 Code.REFUSED, "node " + node.name() + " cannot change the configuration; see its log for the reason");
     }
 
-    @Override
-    public ClusterAdmin admin() {
+    ClusterAdmin admin() {
         return admin;
     }
 
@@ -116,10 +91,10 @@ final class NodeMaintenance implements Administration {
 
     private CompletableFuture<ChangeReport> leave(ChangeOptions options) {
         ChangeService changes = services().changes();
-        if (options.isDryRun()) return LeaveOperation.askOthers(inner, changes, options);
+        if (options.isDryRun()) return LeaveOperation.askOthers(runtime.membership(), changes, options);
         if (!leaving.compareAndSet(false, true))
             throw new ClusterException(Code.REFUSED, "node " + node.name() + " is already leaving the cluster");
-        return new LeaveOperation(inner, node.name(), environment, options, this::stay).begin(changes);
+        return new LeaveOperation(parts, node.name(), environment, options, this::stay).begin(changes);
     }
 
     /** Continues after a failed attempt to leave the cluster, unless the other members have removed this node. */
@@ -132,7 +107,8 @@ final class NodeMaintenance implements Administration {
      * Asks the other members for newer configuration when they have some, and periodically while this node is alone
      * without quorum: they may have started or become reachable after this node started.
      */
-    private void catchUp() {
+    void beginCatchUp() {
+        if (!environment.canCatchUp()) return;
         ServiceLoop loop =
                 new ServiceLoop("the configuration check of node " + node.name(), () -> closed || isStopped());
         Thread asking = onThread(
@@ -140,10 +116,10 @@ final class NodeMaintenance implements Administration {
                 () -> loop.run(() -> {
                     boolean isOutdated = outdated.tryAcquire(CATCH_UP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
                     try {
-                        if ((isOutdated || isAlone()) && environment.catchUp().renew()) inner.reloadHere();
+                        if ((isOutdated || isAlone()) && environment.catchUp().renew()) runtime.reloadHere();
                     } catch (ClusterException refused) {
                         if (refused.code() != Code.REMOVED) throw refused;
-                        inner.stop(refused);
+                        runtime.stop(refused);
                     }
                 }));
         catchUpThread = asking;
@@ -156,11 +132,14 @@ final class NodeMaintenance implements Administration {
     }
 
     private boolean isStopped() {
-        return inner.state() == NodeState.LEFT || inner.state() == NodeState.FAILED;
+        return runtime.state() == NodeState.LEFT || runtime.state() == NodeState.FAILED;
     }
 
     private boolean isAlone() {
-        return inner.view().members().size() == 1 && !inner.quorum().missing().isEmpty() && !inner.isQuorate();
+        Quorum quorum = runtime.membership().quorum();
+        return runtime.membership().view().members().size() == 1
+                && !quorum.missing().isEmpty()
+                && !quorum.isQuorate();
     }
 
     /** Stops this node because the other members have removed it. Waits for the end of {@link #leave}. */
@@ -169,7 +148,7 @@ final class NodeMaintenance implements Administration {
         if (!leaving.get())
             onThread("removed", () -> {
                 retire();
-                inner.stop(
+                runtime.stop(
                         new ClusterException(Code.REMOVED, why + ConfigCatchUp.removedAdvice(environment.dataDir())));
             });
     }
@@ -177,7 +156,7 @@ final class NodeMaintenance implements Administration {
     /** Of two replicas of the store, one cannot go on without the other before both have agreed to that. */
     private void retire() {
         try {
-            inner.nodeStore().retire(node.self()).get(RETIREMENT.toMillis(), TimeUnit.MILLISECONDS);
+            parts.store().retire(node.self()).get(RETIREMENT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException late) {
             LOG.warn("node {}: the store may still need the replica of this node", node.name());
         } catch (InterruptedException stopping) {

@@ -1,8 +1,9 @@
 package org.quorate.core.node;
 
+import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
@@ -11,7 +12,6 @@ import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NodeSettings;
 
 /**
@@ -43,17 +43,13 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
                 .toList();
     }
 
-    /** Creates the node without starting it. */
-    EmbeddedClusterManager build(NodeEnvironment environment) {
-        byte[] key = ConfFile.key(conf);
-        try {
-            return environment
-                    .apply(NodeSettings.of(config, self))
-                    .key(key)
-                    .source(ConfFileSource.ofMember(directory.confFile()))
-                    .build(settings -> EmbeddedClusterManager.of(settings, environment.clock()));
-        } finally {
-            Arrays.fill(key, (byte) 0);
-        }
+    /** Returns the settings of the node in {@code dataDir}. Reads the key. */
+    NodeSettings settings(Path dataDir) {
+        return new NodeSettings(
+                config,
+                self,
+                ConfFile.key(conf),
+                Optional.of(dataDir),
+                Optional.of(ConfFileSource.ofMember(directory.confFile())));
     }
 }

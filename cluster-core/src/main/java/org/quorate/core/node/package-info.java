@@ -1,4 +1,8 @@
-/** Manages a node with a data directory: creates a cluster, starts, joins, and leaves. */
+/**
+ * Builds a node and starts it. {@link org.quorate.core.node.NodeBuilder} turns each way to start into settings,
+ * {@link org.quorate.core.node.NodeParts} builds the parts, and {@link org.quorate.core.node.EmbeddedClusterManager}
+ * starts them and is the object that an application holds.
+ */
 @NullMarked
 package org.quorate.core.node;
 

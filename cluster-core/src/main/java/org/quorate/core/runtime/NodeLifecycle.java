@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -21,11 +21,9 @@ import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.runtime.loop.ConfigReader;
-import org.quorate.core.runtime.loop.LoopQueue;
 import org.quorate.core.runtime.loop.NodeDriver;
 import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.runtime.state.RingIdFile;
-import org.quorate.core.runtime.status.StatusTracker;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.SystemHost;
 import org.quorate.internal.StateStore;
@@ -36,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Owns the resources of a node: opens them, reports their status, and releases them when the node stops. Thread-safe. */
-final class NodeLifecycle {
+final class NodeLifecycle implements EventDispatcher.Lifecycle {
     private static final long LEAVE_MILLIS = 2000;
     private static final long CLOSE_MILLIS = 4700;
     private static final long CALLBACKS_MILLIS = 500;
@@ -44,20 +42,20 @@ final class NodeLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private record Running(
-            TransportSession session, StateStore store, NodeDriver driver, NodeAssembly.EngineHandle engine) {}
+            TransportSession session, StateStore store, NodeDriver driver, NodeResources.EngineHandle engine) {}
 
     /** The failure that stopped the node, if there was one, and the resources to release. */
-    private record Stopped(@Nullable Running parts, Optional<ClusterException> failure) {}
+    private record Stopped(@Nullable Running opened, Optional<ClusterException> failure) {}
 
-    final EventDispatcher events;
-    final LoopQueue loopQueue = new LoopQueue();
+    final RuntimeParts parts;
     final NodeQuorumHost quorumHost;
 
     private final NodeSettings settings;
+    private final RuntimeOptions options;
     private final NodeId self;
-    private final NodeAssembly.EngineFactory engines;
-    private final byte[] key;
-    private final StatusTracker statusTracker;
+    private final NodeResources.EngineFactory engines;
+    private final Function<NodeSettings, StateStore> stores;
+    private final EventDispatcher events;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Stopped> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -71,28 +69,22 @@ final class NodeLifecycle {
     private @Nullable Running running; // guarded by lock
     private boolean leaving; // guarded by lock
     private volatile @Nullable Thread lifecycleThread;
+    private volatile List<NodeService> services = List.of(); // set by the start
 
-    // the services that close with the node; the manager attaches them
-    volatile Administration administration = Administration.NONE;
-    volatile @Nullable NodeStore nodeStore;
-    volatile @Nullable NodeLeases leases;
-
-    NodeLifecycle(NodeSettings settings, NodeAssembly.EngineFactory engines, Clock clock) {
+    NodeLifecycle(
+            NodeSettings settings,
+            RuntimeOptions options,
+            Clock clock,
+            NodeResources.EngineFactory engines,
+            Function<NodeSettings, StateStore> stores) {
         this.settings = settings;
+        this.options = options;
         this.self = settings.self();
         this.engines = engines;
-        this.key = settings.key();
-        this.statusTracker = new StatusTracker(settings.config(), settings.self(), clock);
-        this.events = new EventDispatcher(
-                settings,
-                statusTracker,
-                loopQueue,
-                this::inNode,
-                this::firstView,
-                this::finish,
-                () -> administration.outdated());
-        this.quorumHost =
-                new NodeQuorumHost(settings, loopQueue, events.groups().store());
+        this.stores = stores;
+        this.parts = new RuntimeParts(settings, options, clock, this::inNode);
+        this.events = new EventDispatcher(parts, this);
+        this.quorumHost = new NodeQuorumHost(settings, options, parts.loopQueue, parts.groups.store());
     }
 
     NodeState state() {
@@ -103,7 +95,7 @@ final class NodeLifecycle {
         return future(ended);
     }
 
-    CompletableFuture<View> start() {
+    CompletableFuture<View> start(List<NodeService> builtOnRuntime) {
         lock.lock();
         try {
             if (isStopped())
@@ -111,14 +103,15 @@ final class NodeLifecycle {
                         Code.CLOSED, "node " + self + " has stopped and cannot be started again; build a new one")));
             if (state != NodeState.NEW) throw new IllegalStateException("node " + self + " was already started");
             state = NodeState.JOINING;
+            services = List.copyOf(builtOnRuntime);
         } finally {
             lock.unlock();
         }
-        CompletableFuture<Void> opened = new CompletableFuture<>();
+        CompletableFuture<Void> isOpen = new CompletableFuture<>();
         boolean started = false;
         try {
-            events.callbacks().prestart();
-            Thread thread = OwnThread.newThread("cluster-" + self + "-life", () -> runLifecycle(opened));
+            parts.callbacks.prestart();
+            Thread thread = OwnThread.newThread("cluster-" + self + "-life", () -> runLifecycle(isOpen));
             lifecycleThread = thread;
             thread.start();
             started = true;
@@ -127,7 +120,7 @@ final class NodeLifecycle {
         } finally {
             if (!started) release(stopping.join());
         }
-        if (started) opened.join(); // keeps the interrupt flag
+        if (started) isOpen.join(); // keeps the interrupt flag
         return future(events.started());
     }
 
@@ -136,13 +129,13 @@ final class NodeLifecycle {
      * release needs no new thread when the system has none left. Thread-local values of libraries disappear with this
      * thread.
      */
-    private void runLifecycle(CompletableFuture<Void> opened) {
+    private void runLifecycle(CompletableFuture<Void> isOpen) {
         try {
             open();
         } catch (Throwable failure) {
             failStart(failure);
         }
-        opened.complete(null);
+        isOpen.complete(null);
         release(stopping.join());
     }
 
@@ -159,60 +152,62 @@ final class NodeLifecycle {
     }
 
     private <T> CompletableFuture<T> future(CompletableFuture<T> source) {
-        return events.callbacks().future(source);
+        return parts.callbacks.future(source);
     }
 
     /** Whether the node needs the calling thread. A callback that blocked this thread would stop the node. */
     private boolean inNode() {
-        return loopQueue.inLoop() || Thread.currentThread() == lifecycleThread;
+        return parts.loopQueue.inLoop() || Thread.currentThread() == lifecycleThread;
     }
 
-    /** Opens the data directory, the quorum provider, the engine and the sockets, in this order. */
+    /** Opens the data directory, the services, the quorum provider, the engine and the sockets, in this order. */
     private void open() throws IOException {
-        ConfigReader.checkKey(settings.config(), key);
-        StateStore store = NodeAssembly.store(settings);
+        ConfigReader.checkKey(settings.config(), settings.key());
+        StateStore store = stores.apply(settings);
         @Nullable TransportSession session = null;
         boolean begun = false;
         try {
             long sequence = RingIdFile.read(store, self);
-            long least = nodeStore == null ? 0 : nodeStore.open();
-            if (Long.compareUnsigned(sequence, least) < 0) sequence = least;
-            QuorumEngine quorum = NodeAssembly.quorum(settings, store, quorumHost, statusTracker::warn);
-            NodeAssembly.EngineHandle engine = engines.make(settings.config(), self, quorum);
+            for (NodeService each : services) {
+                long least = each.open();
+                if (Long.compareUnsigned(sequence, least) < 0) sequence = least;
+            }
+            QuorumEngine quorum = NodeResources.quorum(settings, options, store, quorumHost, parts.statusTracker::warn);
+            NodeResources.EngineHandle engine = engines.make(settings.config(), self, quorum);
             TransportSettings links = new TransportPlan(settings.config(), self, new SystemHost()::resolve)
-                    .settingsAtStart(key, warning -> LOG.warn("node {}: {}", self, warning));
+                    .settingsAtStart(settings.key(), warning -> LOG.warn("node {}: {}", self, warning));
             for (String warning : LinkRoutes.warnings(settings.config(), self, new SystemHost()))
                 LOG.warn("node {}: {}", self, warning);
             ConfigReader reader = new ConfigReader(self, settings.source(), settings.config(), links);
             NodeDriver driver = new NodeDriver(self, engine.engine(), store, events, reader);
-            session = NodeAssembly.transport(settings).open(links, driver);
+            session = NodeResources.transport(settings, options).open(links, driver);
             begun = begin(new Running(session, store, driver, engine), sequence);
         } finally {
-            Arrays.fill(key, (byte) 0); // the transport keeps its own copy
+            settings.wipeKey(); // the transport keeps its own copy
             if (!begun) {
                 TransportSession unused = session;
                 if (unused != null) closeEach(unused::close);
-                closeEach(() -> closeOwn(store));
+                closeEach(store::close);
             }
         }
     }
 
     /** Returns false if the node was closed in the meantime. */
-    private boolean begin(Running parts, long sequence) {
+    private boolean begin(Running opened, long sequence) {
         lock.lock();
         try {
             if (isStopped()) return false;
-            running = parts;
-            events.begin(parts.driver);
-            parts.driver.begin(parts.session, sequence);
-            loopQueue.open(parts.session.loop(), parts.driver);
+            running = opened;
+            opened.driver.begin(opened.session, sequence);
+            parts.loopQueue.open(opened.session.loop(), opened.driver);
             return true;
         } finally {
             lock.unlock();
         }
     }
 
-    private void firstView(View view) {
+    @Override
+    public void firstView() {
         lock.lock();
         try {
             if (state == NodeState.JOINING) state = NodeState.MEMBER;
@@ -223,18 +218,28 @@ final class NodeLifecycle {
         early.clear();
     }
 
+    @Override
+    public void outdated() {
+        services.forEach(NodeService::outdated);
+    }
+
+    /** Completes with the first view in a callback, after the listeners have received it. */
+    CompletableFuture<View> started() {
+        return events.started();
+    }
+
     CompletableFuture<ClusterStatus> status() {
         CompletableFuture<ClusterStatus> future = new CompletableFuture<>();
         long ticket = statusRequests.open(future);
         if (ticket >= 0)
-            loopQueue.execute(() -> {
-                if (events.installed().isDone()) sendStatus(ticket);
+            parts.loopQueue.execute(() -> {
+                if (parts.membership.installed().isDone()) sendStatus(ticket);
                 else early.add(ticket);
             });
         return future(future);
     }
 
-    private @Nullable Running parts() {
+    private @Nullable Running running() {
         lock.lock();
         try {
             return running;
@@ -245,29 +250,27 @@ final class NodeLifecycle {
 
     @Nullable
     TransportSession session() {
-        Running parts = parts();
-        return parts == null || isStopped() ? null : parts.session;
+        Running opened = running();
+        return opened == null || isStopped() ? null : opened.session;
     }
 
     Duration longestPause() {
-        Running parts = parts();
-        return parts == null ? Duration.ZERO : parts.driver.longestPause.get();
+        Running opened = running();
+        return opened == null ? Duration.ZERO : opened.driver.longestPause.get();
     }
 
     private void sendStatus(long ticket) {
-        Running parts = parts();
-        if (parts == null) return;
-        Map<String, Long> own = events.counters();
-        own.put("effects.held", (long) parts.driver.heldEffects());
-        own.putAll(administration.counters());
-        if (nodeStore != null) own.putAll(nodeStore.counters());
-        if (leases != null) own.putAll(leases.counters());
-        ClusterStatus status = statusTracker.snapshot(
-                parts.engine.quorum().get(),
-                parts.session.peers(),
-                parts.session.links(),
-                List.of(parts.session.counters(), parts.engine.counters().get(), own));
-        statusRequests.answer(ticket, events.callbacks(), future -> future.complete(status));
+        Running opened = running();
+        if (opened == null) return;
+        Map<String, Long> own = parts.counters();
+        own.put("effects.held", (long) opened.driver.heldEffects());
+        for (NodeService each : services) own.putAll(each.counters());
+        ClusterStatus status = parts.statusTracker.snapshot(
+                opened.engine.quorum().get(),
+                opened.session.peers(),
+                opened.session.links(),
+                List.of(opened.session.counters(), opened.engine.counters().get(), own));
+        statusRequests.answer(ticket, parts.callbacks, future -> future.complete(status));
     }
 
     void stop(ClusterException why) {
@@ -287,29 +290,10 @@ final class NodeLifecycle {
         }
         if (first) closeServices();
         if (first && untouched) finish(NodeState.LEFT, "closed before it was started", null);
-        else if (first) loopQueue.submit(new NodeInput.Leave());
+        else if (first) parts.loopQueue.submit(new NodeInput.Leave());
     }
 
     void close() {
-        NodeLeases held = leases;
-        if (held != null && state == NodeState.MEMBER && held.hasDeclaredStopTime()) {
-            // the holders may need callbacks to stop
-            if (events.callbacks().inCallback() && closeOnOwnThread()) return;
-            closeEach(held::stopHolders);
-        }
-        leaveAndRelease();
-    }
-
-    private boolean closeOnOwnThread() {
-        try {
-            OwnThread.newThread("cluster-" + self + "-close", this::close).start();
-            return true;
-        } catch (OutOfMemoryError noThread) {
-            return false;
-        }
-    }
-
-    private void leaveAndRelease() {
         long begin = System.nanoTime();
         try {
             depart();
@@ -323,11 +307,10 @@ final class NodeLifecycle {
                 if (!OwnThread.await(released, CLOSE_MILLIS - CALLBACKS_MILLIS - spent))
                     LOG.warn("node {}: still releasing resources after the close timeout", self);
             }
-            if (events.callbacks().inCallback()) return;
+            if (parts.callbacks.inCallback()) return;
             long idleSince = System.nanoTime();
-            events.callbacks().awaitIdle(CALLBACKS_MILLIS);
-            events.groups()
-                    .awaitHandlers(CALLBACKS_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - idleSince));
+            parts.callbacks.awaitIdle(CALLBACKS_MILLIS);
+            parts.groups.awaitHandlers(CALLBACKS_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - idleSince));
         } catch (RuntimeException fault) {
             LOG.error("node {}: close failed", self, fault);
         }
@@ -337,15 +320,16 @@ final class NodeLifecycle {
      * Stops the node once: sets the final state, fails pending requests, and lets the node's thread release its
      * resources. Any thread.
      */
-    private void finish(NodeState end, String why, @Nullable ClusterException failure) {
-        Running parts;
+    @Override
+    public void finish(NodeState end, String why, @Nullable ClusterException failure) {
+        Running opened;
         boolean untouched;
         lock.lock();
         try {
             if (isStopped()) return;
             untouched = state == NodeState.NEW;
             state = end;
-            parts = running;
+            opened = running;
         } finally {
             lock.unlock();
         }
@@ -358,37 +342,34 @@ final class NodeLifecycle {
                 : new ClusterException(Code.CLOSED, message, failure);
         ClusterException startFailure = failure == null ? closed : failure;
         events.stop(Optional.ofNullable(failure), closed, startFailure);
-        statusRequests.stop(closed, events.callbacks()::postAlways);
-        loopQueue.close();
-        Stopped last = new Stopped(parts, Optional.ofNullable(failure));
+        statusRequests.stop(closed, parts.callbacks::postAlways);
+        parts.loopQueue.close();
+        Stopped last = new Stopped(opened, Optional.ofNullable(failure));
         stopping.complete(last);
         if (untouched) release(last);
     }
 
     private void release(Stopped last) {
-        Running parts = last.parts;
+        Running opened = last.opened;
         try {
-            if (parts != null) closeEach(parts.session::close, parts.driver::endRecording);
+            if (opened != null) closeEach(opened.session::close, opened.driver::endRecording);
             closeEach(quorumHost::close);
             closeServices(); // again, if the node has not failed
-            if (parts != null) closeEach(() -> closeOwn(parts.store));
+            if (opened != null) closeEach(opened.store::close);
         } finally {
-            Arrays.fill(key, (byte) 0);
-            events.callbacks().postAlways(() -> {
+            settings.wipeKey();
+            parts.callbacks.postAlways(() -> {
                 if (last.failure.isEmpty()) ended.complete(null);
                 else ended.completeExceptionally(last.failure.get());
             });
             released.complete(null);
-            events.callbacks().stopWhenIdle();
+            parts.callbacks.stopWhenIdle();
         }
     }
 
     private void closeServices() {
-        NodeLeases held = leases;
-        if (held != null) closeEach(held::close);
-        NodeStore present = nodeStore;
-        closeEach(administration::close);
-        if (present != null) closeEach(present::close);
+        List<NodeService> all = services;
+        for (int i = all.size() - 1; i >= 0; i--) closeEach(all.get(i)::close);
     }
 
     private void closeEach(Runnable... resources) {
@@ -399,14 +380,6 @@ final class NodeLifecycle {
                 LOG.warn("node {}: could not release a resource", self, fault);
             }
         }
-    }
-
-    /**
-     * Closes a store that this node opened. A store provided by the application stays open, because it may outlive the
-     * node.
-     */
-    private void closeOwn(StateStore store) {
-        if (settings.stateStore().isEmpty()) store.close();
     }
 
     private boolean isStopped() {

@@ -15,12 +15,14 @@ import org.quorate.spi.QuorumHost;
 /** The node as its quorum provider sees it. */
 final class NodeQuorumHost implements QuorumHost {
     private final NodeSettings settings;
+    private final RuntimeOptions options;
     private final LoopQueue loop;
     private final StoreGroup store;
     private final List<Runnable> releases = new ArrayList<>(); // confined to the thread for the life of the node
 
-    NodeQuorumHost(NodeSettings settings, LoopQueue loop, StoreGroup store) {
+    NodeQuorumHost(NodeSettings settings, RuntimeOptions options, LoopQueue loop, StoreGroup store) {
         this.settings = settings;
+        this.options = options;
         this.loop = loop;
         this.store = store;
     }
@@ -37,7 +39,7 @@ final class NodeQuorumHost implements QuorumHost {
 
     @Override
     public Optional<Heuristics> heuristics() {
-        return settings.heuristics();
+        return options.heuristics();
     }
 
     @Override

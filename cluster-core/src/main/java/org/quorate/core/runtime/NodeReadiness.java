@@ -11,7 +11,6 @@ import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.Readiness;
 import org.quorate.View;
-import org.quorate.core.runtime.NodeStore.Condition;
 import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.runtime.group.StoreGroup;
@@ -42,7 +41,7 @@ final class NodeReadiness {
     /** Nodes that were members without a replica, such as daemons. While they are listed, no store is created. */
     private final Set<NodeId> withoutReplica = new HashSet<>();
 
-    private Condition store = Condition.ABSENT;
+    private StoreCondition store = StoreCondition.ABSENT;
     private @Nullable View view;
     private @Nullable Quorum quorum;
     private EventLoop.@Nullable Alarm joined;
@@ -94,7 +93,7 @@ final class NodeReadiness {
         update();
     }
 
-    void storeChanged(Condition condition) {
+    void storeChanged(StoreCondition condition) {
         store = condition;
         update();
     }

@@ -1,21 +1,25 @@
 package org.quorate.core.runtime;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.runtime.callback.CallbackQueue;
 import org.quorate.core.runtime.loop.LoopQueue;
+import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.SystemHost;
 import org.quorate.spi.LinkProbes;
+import org.quorate.spi.LinkTransport;
 import org.quorate.spi.ProbeSession;
 import org.quorate.spi.TransportSession;
 
@@ -23,31 +27,65 @@ import org.quorate.spi.TransportSession;
  * Probes links with the sockets of a running node. Thread-safe. Results arrive as callbacks, none after the node has
  * stopped.
  */
-final class OwnProbes {
+final class OwnProbes implements ProbingNode {
     private static final long TIMEOUT_MILLIS = 2000;
 
     private final NodeId self;
+    private final Supplier<LinkTransport> transport;
     private final Supplier<@Nullable TransportSession> session;
     private final LoopQueue loopQueue;
     private final CallbackQueue callbacks;
 
     /** {@code session} returns the node's session, or null if the node does not run. */
-    OwnProbes(NodeId self, Supplier<@Nullable TransportSession> session, LoopQueue loopQueue, CallbackQueue callbacks) {
+    OwnProbes(
+            NodeId self,
+            Supplier<LinkTransport> transport,
+            Supplier<@Nullable TransportSession> session,
+            LoopQueue loopQueue,
+            CallbackQueue callbacks) {
         this.self = self;
+        this.transport = transport;
         this.session = session;
         this.loopQueue = loopQueue;
         this.callbacks = callbacks;
     }
 
-    boolean isAvailable() {
+    @Override
+    public CompletionStage<Long> openProbes(LinkProbes.Window window) {
+        return request(probe -> probe.openProbes(window));
+    }
+
+    @Override
+    public void closeProbes(long number) {
+        probes().ifPresent(probes -> loopQueue.execute(() -> probes.closeProbes(number)));
+    }
+
+    @Override
+    public CompletionStage<List<LinkProbes.Path>> probes(long number) {
+        return request(probe -> probe.probes(number));
+    }
+
+    @Override
+    public boolean canProbe() {
         return probes().isPresent();
+    }
+
+    @Override
+    public Optional<ProbeSession> bindProbes(SortedMap<Integer, InetSocketAddress> own) {
+        Optional<ProbeSession> present = from(own);
+        return present.isPresent() ? present : transport.get().openProbes(own);
+    }
+
+    @Override
+    public SortedMap<Integer, SortedMap<Integer, InetSocketAddress>> addresses(ClusterConfig config) {
+        return new TransportPlan(config, self, new SystemHost()::resolve).addresses();
     }
 
     private Optional<LinkProbes> probes() {
         return Optional.ofNullable(session.get()).flatMap(TransportSession::probes);
     }
 
-    <T> CompletionStage<T> request(Function<LinkProbes, T> request) {
+    private <T> CompletionStage<T> request(Function<LinkProbes, T> request) {
         if (session.get() == null)
             return CompletableFuture.failedStage(new ClusterException(Code.CLOSED, "node " + self + " is not running"));
         Optional<LinkProbes> probes = probes();
@@ -70,15 +108,11 @@ final class OwnProbes {
      * Returns a session that probes from addresses on which the node still listens, even if its links no longer use
      * them. Blocks for up to two seconds.
      */
-    Optional<ProbeSession> from(SortedMap<Integer, InetSocketAddress> own) {
+    private Optional<ProbeSession> from(SortedMap<Integer, InetSocketAddress> own) {
         TransportSession present = session.get();
         if (present == null) return Optional.empty();
         CompletableFuture<Optional<ProbeSession>> answer = new CompletableFuture<>();
         loopQueue.execute(() -> answer.complete(present.probesFrom(own)));
         return OwnThread.await(answer, TIMEOUT_MILLIS) ? answer.join() : Optional.empty();
-    }
-
-    void run(Consumer<LinkProbes> task) {
-        probes().ifPresent(probes -> loopQueue.execute(() -> task.accept(probes)));
     }
 }

@@ -14,7 +14,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.StoreReplica;
 import org.quorate.StoreStatus;
-import org.quorate.core.runtime.NodeStore.Condition;
+import org.quorate.core.runtime.StoreCondition;
 import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.store.ReplicaStorage.Content;
@@ -46,7 +46,7 @@ final class LocalReplica {
     private final StoreRequests requests;
     private final FlightLog flight;
     private final LeaseDriver leases;
-    private final Consumer<Condition> readiness;
+    private final Consumer<StoreCondition> readiness;
     /** Null before the start, and while the replica is replaced. */
     private @Nullable Running running;
     /** What to do when the replica has been replaced. */
@@ -59,7 +59,7 @@ final class LocalReplica {
     private ReplicaInput.@Nullable Quorate quorum;
     private EventLoop.@Nullable Alarm warning;
     private boolean isWarned;
-    private Condition condition = Condition.ABSENT;
+    private StoreCondition condition = StoreCondition.ABSENT;
 
     private record Running(ReplicaEngine engine, ReplicaDriver driver) {}
 
@@ -72,7 +72,7 @@ final class LocalReplica {
             StoreRequests requests,
             LeaseDriver leases,
             FlightLog flight,
-            Consumer<Condition> readiness) {
+            Consumer<StoreCondition> readiness) {
         this.self = self;
         this.group = group;
         this.disk = disk;
@@ -114,21 +114,21 @@ final class LocalReplica {
         boolean isVoting =
                 running != null && running.engine.isVoting() && disk.problem().isEmpty();
         if (isVoting && condition.obstacle().isEmpty()) return;
-        Condition now = condition(isVoting);
+        StoreCondition now = condition(isVoting);
         if (now.equals(condition)) return;
         condition = now;
         readiness.accept(now);
     }
 
-    private Condition condition(boolean isVoting) {
-        if (running != null && running.engine.isWithoutStore()) return Condition.ABSENT;
+    private StoreCondition condition(boolean isVoting) {
+        if (running != null && running.engine.isWithoutStore()) return StoreCondition.ABSENT;
         StoreStatus status = status();
         if (isVoting && status.replicas().contains(new StoreReplica(self, true, StoreReplica.State.CURRENT)))
-            return Condition.READY;
+            return StoreCondition.READY;
         if (status.isWritable() && disk.problem().isEmpty())
-            return new Condition("this node's replica of the store is not a current voter yet.", false);
+            return new StoreCondition("this node's replica of the store is not a current voter yet.", false);
         String message = status.message();
-        return new Condition(Character.toLowerCase(message.charAt(0)) + message.substring(1), false);
+        return new StoreCondition(Character.toLowerCase(message.charAt(0)) + message.substring(1), false);
     }
 
     /** Passes an input to the engine. While the replica is replaced, requests fail. */

@@ -3,9 +3,10 @@ package org.quorate.core.store;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.quorate.ClusterListener;
-import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.Member;
 import org.quorate.NodeId;
@@ -21,7 +22,7 @@ import org.quorate.spi.QuorumState.Flag;
  * callbacks.
  */
 final class NodeList implements ClusterListener {
-    private final ClusterManager node;
+    private final Supplier<CompletableFuture<ClusterStatus>> statuses;
     private final NodeId self;
     private final Consumer<ReplicaInput> engine;
     /** The id of the store, if this node creates it. */
@@ -30,8 +31,8 @@ final class NodeList implements ClusterListener {
     private SortedSet<NodeId> nodes = new TreeSet<>();
 
     /** {@code engine} accepts inputs on any thread. */
-    NodeList(ClusterManager node, NodeId self, Consumer<ReplicaInput> engine) {
-        this.node = node;
+    NodeList(Supplier<CompletableFuture<ClusterStatus>> statuses, NodeId self, Consumer<ReplicaInput> engine) {
+        this.statuses = statuses;
         this.self = self;
         this.engine = engine;
     }
@@ -47,7 +48,7 @@ final class NodeList implements ClusterListener {
     }
 
     private void update() {
-        node.status().thenAccept(this::update);
+        statuses.get().thenAccept(this::update);
     }
 
     private void update(ClusterStatus status) {

@@ -14,8 +14,8 @@ import org.quorate.ClusterStore;
 import org.quorate.NodeId;
 import org.quorate.Registration;
 import org.quorate.StoreStatus;
-import org.quorate.core.runtime.EmbeddedClusterManager;
-import org.quorate.core.runtime.NodeStore;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
 import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
@@ -31,8 +31,8 @@ import org.quorate.core.store.tree.Tree;
  * A node's part of the replicated store. The event loop runs the replication engine, which applies the log to the tree.
  * One thread writes the disk. Callers read the newest tree without waiting. Thread-safe.
  */
-public final class StoreService implements NodeStore {
-    private final EmbeddedClusterManager node;
+public final class StoreService implements NodeService {
+    private final NodeRuntime runtime;
     private final NodeId self;
     private final ReplicaGroup group;
     private final ReplicaStorage storage;
@@ -46,45 +46,28 @@ public final class StoreService implements NodeStore {
     private final ReplicaAdmin admin;
     private volatile boolean hadData;
 
-    private StoreService(
-            EmbeddedClusterManager node,
-            NodeId self,
-            ReplicaStorage storage,
-            Path directory,
-            Clock clock,
-            Optional<Duration> leaseTime) {
-        Callbacks callbacks = node.callbacks();
-        this.node = node;
-        this.self = self;
-        this.group = node.replicaGroup();
-        this.storage = storage;
+    /**
+     * Creates the store of a node that has not started.
+     *
+     * @param dataDir the directory of the node; without one, the replica is lost when the node stops
+     * @param leaseTime empty for the default
+     */
+    public StoreService(NodeRuntime runtime, Optional<Path> dataDir, Clock clock, Optional<Duration> leaseTime) {
+        Callbacks callbacks = runtime.callbacks();
+        Path directory = dataDir.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+        this.runtime = runtime;
+        self = runtime.id();
+        group = runtime.replicaGroup();
+        storage = dataDir.<ReplicaStorage>map(FileStorage::new).orElseGet(HeapStorage::new);
         flight = FlightLogs.open(self, reader -> {});
         disk = new StorageThread(self, storage, flight, group.loop()::execute);
         watches = new Watches(history, callbacks);
         requests = new StoreRequests(this::submit, callbacks, clock, this::problem);
         long session = UUID.randomUUID().getLeastSignificantBits(); // its variant bits are not 0
         leases = new LeaseDriver(group, new LeaseEngine(self, session, group.config(), leaseTime), this::accept, clock);
-        replica = new LocalReplica(self, group, disk, history, watches, requests, leases, flight, node::storeChanged);
+        replica =
+                new LocalReplica(self, group, disk, history, watches, requests, leases, flight, runtime::storeChanged);
         admin = new ReplicaAdmin(group.loop(), replica, history, requests, callbacks, directory);
-    }
-
-    /**
-     * Adds the store to {@code node}, which has not been started.
-     *
-     * @param dataDir the directory of the node; without one, the replica is lost when the node stops
-     * @param leaseTime empty for the default
-     */
-    public static StoreService attach(
-            EmbeddedClusterManager node,
-            NodeId self,
-            Optional<Path> dataDir,
-            Clock clock,
-            Optional<Duration> leaseTime) {
-        ReplicaStorage storage = dataDir.<ReplicaStorage>map(FileStorage::new).orElseGet(HeapStorage::new);
-        Path directory = dataDir.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
-        StoreService store = new StoreService(node, self, storage, directory, clock, leaseTime);
-        node.attach(store);
-        return store;
     }
 
     /** Returns the driver of this node's leases. */
@@ -126,26 +109,29 @@ public final class StoreService implements NodeStore {
         history.restart(content.tree());
         hadData = content.tree().version() > 0;
         group.loop().execute(() -> replica.begin(content));
-        Registration unused = node.addListener(new NodeList(node, self, this::submit));
+        Registration unused = runtime.addListener(new NodeList(runtime::status, self, this::submit));
         return content.state().epoch().ring();
     }
 
-    @Override
+    /** Whether the replica on the disk had data when it was opened. */
     public boolean hadData() {
         return hadData;
     }
 
-    @Override
+    /** Returns the store for the application. */
     public ClusterStore forApplication() {
         return new StoreHandle(history, requests, watches, admin, false, ClusterStore.DEFAULT_TIMEOUT);
     }
 
-    @Override
+    /** Returns the store for the cluster itself, which may change {@link ClusterStore#CLUSTER}. */
     public ClusterStore forCluster() {
         return new StoreHandle(history, requests, watches, admin, true, ClusterStore.DEFAULT_TIMEOUT);
     }
 
-    @Override
+    /**
+     * Takes the replicas of a node out of the voters. Completes when that is committed, so that the others can go on
+     * without the node.
+     */
     public CompletableFuture<Void> retire(NodeId leaving) {
         CompletableFuture<Void> retired = new CompletableFuture<>();
         group.loop().execute(() -> replica.retire(leaving, retired));

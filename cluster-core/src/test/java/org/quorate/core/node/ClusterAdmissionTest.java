@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -21,10 +22,7 @@ import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.AdmissionContract;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.reconfig.ChangeService;
-import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NewNode;
-import org.quorate.core.runtime.NodeSettings;
-import org.quorate.core.store.StoreService;
 import org.quorate.core.system.SystemHost;
 import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
@@ -34,7 +32,7 @@ class ClusterAdmissionTest extends AdmissionContract {
     @TempDir
     private Path top;
 
-    private EmbeddedClusterManager node;
+    private NodeParts node;
     private ChangeService changes;
     private ClusterAdmission admission;
 
@@ -52,16 +50,17 @@ class ClusterAdmissionTest extends AdmissionContract {
                 clock,
                 step -> {});
         StoredNode read = StoredNode.read(NodeDirectory.at(folder), host);
-        node = NodeSettings.of(read.config(), read.self())
+        node = NewNode.of(read.config(), read.self())
                 .key(ConfFile.key(read.conf()))
                 .dataDir(folder)
                 .source(ConfFileSource.of(read.directory().confFile()))
-                .build(NewNode::of);
-        node.administer(new FixedAdministration(node));
-        StoreService.attach(node, read.self(), Optional.of(folder), clock, Optional.empty());
-        node.start().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+                .parts();
+        node.start(List.of())
+                .toCompletableFuture()
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
         changes = new ChangeService(
-                new NodeCluster(node, read.self()),
+                new NodeCluster(node),
                 Optional.empty(),
                 folder,
                 host,
@@ -69,7 +68,7 @@ class ClusterAdmissionTest extends AdmissionContract {
                 clock,
                 new SecureRandom(),
                 why -> {});
-        admission = new ClusterAdmission(changes, node::status, host);
+        admission = new ClusterAdmission(changes, node.runtime()::status, host);
         Await.until(Duration.ofSeconds(60), "changes are possible", () -> "", admission::isCurrent);
     }
 
@@ -91,7 +90,8 @@ class ClusterAdmissionTest extends AdmissionContract {
 
     @Override
     protected void restoreQuorum() {
-        node.quorumOverrides()
+        node.runtime()
+                .quorumOverrides()
                 .setExpectedVotes(1)
                 .toCompletableFuture()
                 .orTimeout(60, TimeUnit.SECONDS)

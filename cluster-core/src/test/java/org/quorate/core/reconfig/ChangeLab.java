@@ -48,14 +48,12 @@ import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
 import org.quorate.core.files.Roster;
-import org.quorate.core.node.FixedAdministration;
 import org.quorate.core.node.NodeCluster;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.node.NodeParts;
 import org.quorate.core.runtime.NewNode;
-import org.quorate.core.runtime.NodeSettings;
+import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
-import org.quorate.core.store.StoreService;
 import org.quorate.core.system.SystemHost;
 import org.quorate.spi.LinkProbes;
 import org.quorate.spi.ProbeSession;
@@ -69,7 +67,7 @@ final class ChangeLab implements AutoCloseable {
     private final Path folder;
     private final int net = (int) (ProcessHandle.current().pid() % 200) + 20;
     private final int part = new SecureRandom().nextInt(250) + 1;
-    final Map<Integer, EmbeddedClusterManager> nodes = new TreeMap<>();
+    final Map<Integer, NodeRuntime> nodes = new TreeMap<>();
     final Map<Integer, ChangeService> services = new TreeMap<>();
     final Map<Integer, Ears> ears = new TreeMap<>();
     /** Nodes of a version that tries no links. */
@@ -152,7 +150,7 @@ final class ChangeLab implements AutoCloseable {
         return get(node(id).status().toCompletableFuture());
     }
 
-    EmbeddedClusterManager node(int id) {
+    NodeRuntime node(int id) {
         return Objects.requireNonNull(nodes.get(id));
     }
 
@@ -165,26 +163,25 @@ final class ChangeLab implements AutoCloseable {
         Path file = of(id).resolve("corosync.conf");
         CorosyncConf conf = ConfFile.read(file);
         byte[] key = ConfFile.key(conf);
-        EmbeddedClusterManager node = NodeSettings.of(conf.toClusterConfig(), NodeId.of(id))
+        NodeParts parts = NewNode.of(conf.toClusterConfig(), NodeId.of(id))
                 .key(key)
                 .dataDir(of(id))
                 .source(() -> {
                     CorosyncConf again = ConfFile.read(file);
                     return new Fresh(again.toClusterConfig(), ConfFile.key(again));
                 })
-                .build(NewNode::of);
-        node.administer(new FixedAdministration(node));
-        StoreService.attach(node, NodeId.of(id), Optional.of(of(id)), Clock.systemUTC(), Optional.empty());
+                .parts();
+        NodeRuntime node = parts.runtime();
         nodes.put(id, node);
         Ears hearing = new Ears();
         ears.put(id, hearing);
         node.addListener(hearing);
-        get(node.start().toCompletableFuture());
+        get(parts.start(List.of()).toCompletableFuture());
         services.put(
                 id,
                 new ChangeService(
-                        new NodeCluster(node, NodeId.of(id)),
-                        old.contains(id) ? Optional.empty() : Optional.of(new Mistaken(id, node)),
+                        new NodeCluster(parts),
+                        old.contains(id) ? Optional.empty() : Optional.of(new Mistaken(id, node.probes())),
                         files,
                         new BoastfulHost(),
                         new SecureRandom(),
@@ -401,6 +398,6 @@ final class ChangeLab implements AutoCloseable {
     public void close() {
         talking.set(false);
         services.values().forEach(ChangeService::close);
-        nodes.values().forEach(EmbeddedClusterManager::close);
+        nodes.values().forEach(NodeRuntime::close);
     }
 }

@@ -50,7 +50,7 @@ class ConfigReadingTest {
             .transport("manual")
             .node(NodeConfig.of(1, "apple", "127.0.0.1"))
             .build();
-    private @Nullable EmbeddedClusterManager node;
+    private @Nullable NodeRuntime node;
 
     @AfterEach
     void end() {
@@ -74,17 +74,16 @@ class ConfigReadingTest {
         return new Fresh(config, read);
     }
 
-    private EmbeddedClusterManager start(@Nullable ConfigurationSource source) {
-        NodeSettings builder = NodeSettings.of(config, NodeId.of(1))
+    private NodeRuntime start(@Nullable ConfigurationSource source) {
+        NewNode builder = NewNode.of(config, NodeId.of(1))
                 .key(key(5))
                 .transport(transport)
                 .stateStore(new ManualStore(log))
                 .callbackExecutor(transport::runAside)
                 .quorumProvider(QuorumProvider.of("all", in -> RuleDecision.quorate("always")));
         if (source != null) builder.source(source);
-        EmbeddedClusterManager built = new EmbeddedClusterManager(
-                builder,
-                (c, s, q) -> new NodeAssembly.EngineHandle(engine, Map::of, () -> QuorumState.UNKNOWN),
+        NodeRuntime built = builder.runtime(
+                (c, s, q) -> new NodeResources.EngineHandle(engine, Map::of, () -> QuorumState.UNKNOWN),
                 Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
         node = built;
         built.start();
@@ -240,7 +239,7 @@ class ConfigReadingTest {
 
     @Test
     void anEndInTheMiddleWipesWhatWasReadAndFailsWhoeverWaits() {
-        EmbeddedClusterManager built = start(() -> new Fresh(config, read));
+        NodeRuntime built = start(() -> new Fresh(config, read));
         CompletionStage<ReloadReport> reload = built.reload();
         transport.turn();
         assertThat(lastHeard()).endsWith("Reload[ticket=1]");
@@ -257,7 +256,7 @@ class ConfigReadingTest {
 
     @Test
     void withoutASourceTheNodeKeepsWhatItHas() {
-        EmbeddedClusterManager built = start(null);
+        NodeRuntime built = start(null);
         CompletionStage<ReloadReport> reload = built.reload();
         engine.answer(readConfiguration(1), send(1));
         transport.turn();
@@ -273,7 +272,7 @@ class ConfigReadingTest {
 
     @Test
     void noMoreThanSixtyFourMayWaitForAReload() {
-        EmbeddedClusterManager built = start(null);
+        NodeRuntime built = start(null);
         List<CompletionStage<ReloadReport>> all = new ArrayList<>();
         for (int i = 0; i < PendingRequests.FEW; i++) all.add(built.reload());
         assertThat(failure(built.reload()))

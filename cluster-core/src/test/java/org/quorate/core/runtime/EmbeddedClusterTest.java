@@ -44,7 +44,7 @@ class EmbeddedClusterTest {
     private Path folders;
 
     private final MemoryNetwork network = new MemoryNetwork(1);
-    private final Map<Integer, EmbeddedClusterManager> nodes = new TreeMap<>();
+    private final Map<Integer, NodeRuntime> nodes = new TreeMap<>();
     private final Map<Integer, List<String>> heard = new ConcurrentSkipListMap<>();
     private final Map<Integer, Group> groups = new TreeMap<>();
     private final ClusterConfig config = ClusterConfig.builder("orchard")
@@ -60,13 +60,13 @@ class EmbeddedClusterTest {
 
     @AfterEach
     void closeAll() {
-        nodes.values().forEach(EmbeddedClusterManager::close);
+        nodes.values().forEach(NodeRuntime::close);
     }
 
-    private EmbeddedClusterManager start(int id) {
+    private NodeRuntime start(int id) {
         List<String> messages = heard.computeIfAbsent(id, i -> new CopyOnWriteArrayList<>());
         messages.clear();
-        EmbeddedClusterManager node = NodeSettings.of(config, NodeId.of(id))
+        NodeRuntime node = NewNode.of(config, NodeId.of(id))
                 .transport(new MemoryTransport(network))
                 .key(new byte[128])
                 .dataDir(folders.resolve("node" + id))
@@ -74,7 +74,7 @@ class EmbeddedClusterTest {
                     Supplier<Fresh> file = Objects.requireNonNull(files.get(id), "no file for node " + id);
                     return file.get();
                 })
-                .build(NewNode::of);
+                .runtime();
         nodes.put(id, node);
         groups.put(
                 id,
@@ -83,7 +83,7 @@ class EmbeddedClusterTest {
         return node;
     }
 
-    private EmbeddedClusterManager node(int id) {
+    private NodeRuntime node(int id) {
         return Objects.requireNonNull(nodes.get(id));
     }
 
@@ -122,7 +122,7 @@ class EmbeddedClusterTest {
         for (int id = 1; id <= 3; id++) start(id);
         until(() -> isMembership(1, 2, 3));
         for (int id = 1; id <= 3; id++)
-            assertThat(get(node(id).whenQuorate()).isQuorate()).isTrue();
+            assertThat(get(node(id).membership().whenQuorate()).isQuorate()).isTrue();
         until(() -> groups.values().stream().allMatch(g -> g.members().size() == 3));
         List<CompletionStage<Void>> sent = new ArrayList<>();
         for (int i = 0; i < 100; i++)
@@ -159,7 +159,7 @@ class EmbeddedClusterTest {
         assertThat(node(2).state()).isEqualTo(NodeState.MEMBER);
         assertThat(status(2).quorum().isQuorate()).isFalse();
         assertThat(status(2).quorum().missing()).hasSize(2);
-        assertThat(node(2).whenQuorate()).isNotDone();
+        assertThat(node(2).membership().whenQuorate()).isNotDone();
     }
 
     @Test

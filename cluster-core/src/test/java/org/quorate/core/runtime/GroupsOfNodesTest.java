@@ -50,7 +50,7 @@ class GroupsOfNodesTest {
     private static final long BRAKED_BYTES = BOUNDS.lastStepBytes();
 
     private final MemoryNetwork network = new MemoryNetwork(1);
-    private final Map<Integer, EmbeddedClusterManager> nodes = new TreeMap<>();
+    private final Map<Integer, NodeRuntime> nodes = new TreeMap<>();
     private final ClusterConfig config = ClusterConfig.builder("orchard")
             .transport("memory")
             .totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(1), Duration.ZERO))
@@ -61,14 +61,14 @@ class GroupsOfNodesTest {
 
     @AfterEach
     void closeAll() {
-        nodes.values().forEach(EmbeddedClusterManager::close);
+        nodes.values().forEach(NodeRuntime::close);
     }
 
-    private EmbeddedClusterManager start(int id) {
-        EmbeddedClusterManager node = NodeSettings.of(config, NodeId.of(id))
+    private NodeRuntime start(int id) {
+        NodeRuntime node = NewNode.of(config, NodeId.of(id))
                 .transport(new MemoryTransport(network))
                 .key(new byte[128])
-                .build(NewNode::of);
+                .runtime();
         nodes.put(id, node);
         node.start();
         return node;
@@ -106,7 +106,7 @@ class GroupsOfNodesTest {
         final CompletableFuture<Group> group = new CompletableFuture<>();
         private List<GroupMember> told = List.of();
 
-        static Ears join(EmbeddedClusterManager node, String name) {
+        static Ears join(NodeRuntime node, String name) {
             Ears ears = new Ears();
             ears.group.complete(node.joinGroup(name, ears));
             return ears;
@@ -347,7 +347,7 @@ class GroupsOfNodesTest {
 
     @Test
     void aHandlerMayWaitForItsNodeAndCloseIt() {
-        EmbeddedClusterManager node = start(1);
+        NodeRuntime node = start(1);
         until("alone", () -> isMembership(1));
         CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
         RequestGroup asker = node.joinRequestGroup("prices", (from, request) -> {
@@ -364,7 +364,7 @@ class GroupsOfNodesTest {
 
     @Test
     void requestsEndWithTheirNode() {
-        EmbeddedClusterManager node = start(1);
+        NodeRuntime node = start(1);
         until("alone", () -> isMembership(1));
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> interrupted = new CompletableFuture<>();

@@ -65,7 +65,7 @@ class ListenerTest {
         }
     }
 
-    private EmbeddedClusterManager startWithDirectCallbacks() {
+    private NodeRuntime startWithDirectCallbacks() {
         script.settings.callbackExecutor(script.transport::runAside);
         return script.start();
     }
@@ -85,7 +85,7 @@ class ListenerTest {
     @Test
     void aLaterListenerHearsThePresentStateAndThenEachChangeOnce() {
         script.transport.links = List.of(ScriptedNode.link(3, LinkDiagnosis.SOUND));
-        EmbeddedClusterManager node = startWithDirectCallbacks();
+        NodeRuntime node = startWithDirectCallbacks();
         node.addListener(new Recorder());
         script.transport.turn();
         assertThat(log).containsExactly("view 1.5", "quorum true", "link 3");
@@ -100,7 +100,7 @@ class ListenerTest {
 
     @Test
     void aClosedRegistrationHearsNothingMore() {
-        EmbeddedClusterManager node = startWithDirectCallbacks();
+        NodeRuntime node = startWithDirectCallbacks();
         AtomicReference<Registration> own = new AtomicReference<>();
         own.set(node.addListener(new Recorder() {
             @Override
@@ -118,11 +118,11 @@ class ListenerTest {
     @Test
     void theLossOfQuorumAndTheEndAreTheLastEvents() {
         script.settings.listener(new Recorder());
-        EmbeddedClusterManager node = startWithDirectCallbacks();
+        NodeRuntime node = startWithDirectCallbacks();
         node.stop(new ClusterException(Code.INTERNAL_ERROR, "a test"));
         assertThat(log).startsWith("view 1.5", "quorum true", "quorum false", "closed");
-        assertThat(node.isQuorate()).isFalse();
-        assertThat(node.view().members()).hasSize(2);
+        assertThat(node.membership().quorum().isQuorate()).isFalse();
+        assertThat(node.membership().view().members()).hasSize(2);
         CompletableFuture<Optional<ClusterException>> late = new CompletableFuture<>();
         node.addListener(new ClusterListener() {
             @Override
@@ -135,7 +135,7 @@ class ListenerTest {
 
     @Test
     void listenersThatAreAddedWhileTheNodeStopsHearItsEndOnce() throws InterruptedException {
-        EmbeddedClusterManager node = script.start();
+        NodeRuntime node = script.start();
         List<AtomicInteger> ends = new ArrayList<>();
         CountDownLatch some = new CountDownLatch(100);
         Thread adding = new Thread(() -> {
@@ -161,12 +161,12 @@ class ListenerTest {
 
     @Test
     void aCallbackCannotWaitForQuorum() {
-        EmbeddedClusterManager node = startWithDirectCallbacks();
+        NodeRuntime node = startWithDirectCallbacks();
         script.perform(ScriptedNode.view(9, false, 1));
         CompletableFuture<Boolean> waited = new CompletableFuture<>();
-        node.onView(view -> {
+        ScriptedNode.onView(node, view -> {
             try {
-                waited.complete(node.awaitQuorum(LONG));
+                waited.complete(node.membership().awaitQuorum(LONG));
             } catch (InterruptedException | RuntimeException refused) {
                 waited.completeExceptionally(refused);
             }
@@ -180,14 +180,14 @@ class ListenerTest {
 
     @Test
     void aThreadThatWaitsForQuorumHearsThatTheNodeStops() throws InterruptedException {
-        EmbeddedClusterManager node = script.start();
-        assertThat(node.awaitQuorum(LONG)).isTrue();
+        NodeRuntime node = script.start();
+        assertThat(node.membership().awaitQuorum(LONG)).isTrue();
         script.perform(ScriptedNode.view(9, false, 1));
-        assertThat(node.awaitQuorum(Duration.ZERO)).isFalse();
+        assertThat(node.membership().awaitQuorum(Duration.ZERO)).isFalse();
         CompletableFuture<Boolean> waited = new CompletableFuture<>();
         Thread waiting = new Thread(() -> {
             try {
-                waited.complete(node.awaitQuorum(LONG));
+                waited.complete(node.membership().awaitQuorum(LONG));
             } catch (InterruptedException | RuntimeException refused) {
                 waited.completeExceptionally(refused);
             }
@@ -204,21 +204,21 @@ class ListenerTest {
 
     @Test
     void theViewHasTheNewestVotes() {
-        EmbeddedClusterManager node = script.start();
+        NodeRuntime node = script.start();
         QuorumState newest = QuorumState.builder(true, "a script")
                 .totalVotes(6)
                 .votes(List.of(new NodeVotes(NodeId.of(2), 5, 6, QuorumState.NodeState.MEMBER)))
                 .build();
         script.perform(new NodeEffect.QuorumChanged(newest));
-        assertThat(node.view().members()).extracting(Member::votes).containsExactly(1, 5);
-        assertThat(node.view().quorum().presentVotes()).isEqualTo(2);
+        assertThat(node.membership().view().members()).extracting(Member::votes).containsExactly(1, 5);
+        assertThat(node.membership().view().quorum().presentVotes()).isEqualTo(2);
     }
 
     @Test
     void gettersReturnTheNewestStateWhileCallbacksAreBlocked() {
         CountDownLatch release = new CountDownLatch(1);
-        EmbeddedClusterManager node = script.start();
-        node.onView(view -> {
+        NodeRuntime node = script.start();
+        ScriptedNode.onView(node, view -> {
             try {
                 release.await();
             } catch (InterruptedException end) {
@@ -226,9 +226,9 @@ class ListenerTest {
             }
         });
         script.perform(ScriptedNode.view(9, false, 1));
-        assertThat(node.view().id().sequence()).isEqualTo(9);
-        assertThat(node.quorum().missing()).hasSize(1);
-        assertThat(node.isQuorate()).isFalse();
+        assertThat(node.membership().view().id().sequence()).isEqualTo(9);
+        assertThat(node.membership().quorum().missing()).hasSize(1);
+        assertThat(node.membership().quorum().isQuorate()).isFalse();
         assertThat(node.self().name()).isEqualTo("apple");
         release.countDown();
     }

@@ -42,19 +42,19 @@ class MemberAttributesTest {
             .build();
 
     private final MemoryNetwork network = new MemoryNetwork(1);
-    private final List<EmbeddedClusterManager> nodes = new ArrayList<>();
+    private final List<NodeRuntime> nodes = new ArrayList<>();
 
     @AfterEach
     void closeAll() {
-        nodes.forEach(EmbeddedClusterManager::close);
+        nodes.forEach(NodeRuntime::close);
     }
 
-    private EmbeddedClusterManager start(int id, Map<String, String> attributes) {
-        EmbeddedClusterManager node = NodeSettings.of(CONFIG, NodeId.of(id))
+    private NodeRuntime start(int id, Map<String, String> attributes) {
+        NodeRuntime node = NewNode.of(CONFIG, NodeId.of(id))
                 .transport(new MemoryTransport(network))
                 .key(new byte[128])
                 .attributes(attributes)
-                .build(NewNode::of);
+                .runtime();
         nodes.add(node);
         get(node.start());
         return node;
@@ -65,9 +65,9 @@ class MemberAttributesTest {
     }
 
     /** Waits for a view that meets {@code condition}. */
-    private static View await(EmbeddedClusterManager node, Predicate<View> condition) {
+    private static View await(NodeRuntime node, Predicate<View> condition) {
         CompletableFuture<View> found = new CompletableFuture<>();
-        Registration registration = node.onView(view -> {
+        Registration registration = ScriptedNode.onView(node, view -> {
             if (condition.test(view)) found.complete(view);
         });
         View view = get(found);
@@ -81,20 +81,20 @@ class MemberAttributesTest {
         return all;
     }
 
-    private static void awaitAttributes(EmbeddedClusterManager node, Map<Integer, Map<String, String>> expected) {
+    private static void awaitAttributes(NodeRuntime node, Map<Integer, Map<String, String>> expected) {
         await(node, view -> attributes(view).equals(expected));
     }
 
     @Test
     void nodesSeeEachOthersAttributesAndTheirChanges() {
-        EmbeddedClusterManager first = start(1, Map.of("port", "8080"));
+        NodeRuntime first = start(1, Map.of("port", "8080"));
         assertThat(first.self().attributes()).containsEntry("port", "8080");
-        EmbeddedClusterManager second = start(2, Map.of("role", "\"primary\" ä"));
+        NodeRuntime second = start(2, Map.of("role", "\"primary\" ä"));
         Map<Integer, Map<String, String>> both = Map.of(1, Map.of("port", "8080"), 2, Map.of("role", "\"primary\" ä"));
         awaitAttributes(first, both);
         awaitAttributes(second, both);
         List<View> views = new CopyOnWriteArrayList<>();
-        second.onView(views::add);
+        ScriptedNode.onView(second, views::add);
         get(first.setAttributes(Map.of("port", "9090")));
         assertThat(first.self().attributes()).isEqualTo(Map.of("port", "9090"));
         awaitAttributes(second, Map.of(1, Map.of("port", "9090"), 2, Map.of("role", "\"primary\" ä")));
@@ -108,12 +108,12 @@ class MemberAttributesTest {
 
     @Test
     void aNodeThatReturnsWithoutAttributesHasNone() {
-        EmbeddedClusterManager first = start(1, Map.of("port", "8080"));
-        EmbeddedClusterManager second = start(2, Map.of("role", "primary"));
+        NodeRuntime first = start(1, Map.of("port", "8080"));
+        NodeRuntime second = start(2, Map.of("role", "primary"));
         awaitAttributes(first, Map.of(1, Map.of("port", "8080"), 2, Map.of("role", "primary")));
         second.stop(new ClusterException(Code.INTERNAL_ERROR, "a test"));
         second.close();
-        EmbeddedClusterManager again = start(2, Map.of());
+        NodeRuntime again = start(2, Map.of());
         Map<Integer, Map<String, String>> expected = Map.of(1, Map.of("port", "8080"), 2, Map.of());
         awaitAttributes(again, expected);
         awaitAttributes(first, expected);
@@ -121,7 +121,7 @@ class MemberAttributesTest {
 
     @Test
     void tooManyBytesAreRefusedWithTheNumbers() {
-        EmbeddedClusterManager node = start(1, Map.of("port", "8080"));
+        NodeRuntime node = start(1, Map.of("port", "8080"));
         String value = "x".repeat(Member.MAX_ATTRIBUTE_BYTES - 3);
         get(node.setAttributes(Map.of("key", value)));
         assertThatThrownBy(() -> node.setAttributes(Map.of("key", value + "x")))
@@ -140,7 +140,7 @@ class MemberAttributesTest {
 
     @Test
     void invalidMessagesOfOtherProgramsAreCounted() {
-        EmbeddedClusterManager node = start(1, Map.of("port", "8080"));
+        NodeRuntime node = start(1, Map.of("port", "8080"));
         Group program = node.joinGroup(MemberAttributes.GROUP, message -> {});
         for (String text : List.of("", "hello", "[]", "{\"port\":1}", "{\"port\":null}", "{\"port\":\"1\"}}"))
             get(program.send(text));
@@ -152,7 +152,7 @@ class MemberAttributesTest {
     void attributesAreSentAsSoonAsTheQueueHasRoom() {
         ScriptedNode script = new ScriptedNode();
         script.settings.attributes(Map.of("port", "8080")).callbackExecutor(script.transport::runAside);
-        EmbeddedClusterManager node = script.start();
+        NodeRuntime node = script.start();
         Group group = node.joinGroup("fruit", message -> {});
         for (int i = 0; i < InFlightMessages.MAX_OUTSTANDING; i++)
             assertThat(group.trySend(new byte[1])).isEqualTo(SendResult.ACCEPTED);
@@ -160,7 +160,7 @@ class MemberAttributesTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         ClusterException.class, full -> assertThat(full.code()).isEqualTo(Code.QUEUE_FULL));
-        GroupMember self = new GroupMember(NodeId.of(1), NodeAssembly.processId() - 1);
+        GroupMember self = new GroupMember(NodeId.of(1), NodeResources.processId() - 1);
         script.perform(new NodeEffect.GroupChanged(
                 MemberAttributes.GROUP,
                 new GroupChange(List.of(self), List.of(self), List.of(), GroupChange.Reason.JOIN)));

@@ -35,17 +35,16 @@ class MemberVersionsTest {
 
     private final MemoryNetwork network = new MemoryNetwork(1);
 
-    private EmbeddedClusterManager start(int id) {
-        EmbeddedClusterManager node = NodeSettings.of(CONFIG, NodeId.of(id))
+    private NodeRuntime start(int id) {
+        NodeRuntime node = NewNode.of(CONFIG, NodeId.of(id))
                 .transport(new MemoryTransport(network))
                 .key(new byte[128])
-                .build(NewNode::of);
-        node.exchangeVersions();
+                .runtime();
         node.start().join();
         return node;
     }
 
-    private static void awaitVersions(EmbeddedClusterManager node, List<Optional<String>> expected) {
+    private static void awaitVersions(NodeRuntime node, List<Optional<String>> expected) {
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(node.status().join().view().members())
                         .map(Member::version)
@@ -59,22 +58,24 @@ class MemberVersionsTest {
 
     @Test
     void membersAnnounceTheirVersionsOutsideTheirAttributes() {
-        try (EmbeddedClusterManager apple = start(1)) {
+        try (NodeRuntime apple = start(1)) {
             assertThat(apple.self().version()).isEqualTo(OURS);
-            try (EmbeddedClusterManager pear = start(2)) {
+            try (NodeRuntime pear = start(2)) {
                 awaitVersions(apple, List.of(OURS, OURS));
                 awaitVersions(pear, List.of(OURS, OURS));
-                assertThat(apple.view().members())
+                assertThat(apple.membership().view().members())
                         .allMatch(member -> member.attributes().isEmpty());
             }
             awaitVersions(apple, List.of(OURS));
-            assertThat(apple.quorum().missing()).map(Member::version).containsExactly(Optional.empty());
+            assertThat(apple.membership().quorum().missing())
+                    .map(Member::version)
+                    .containsExactly(Optional.empty());
         }
     }
 
     @Test
     void aLaterAnnouncementMaySayMoreButCannotSteerATerminal() {
-        try (EmbeddedClusterManager apple = start(1)) {
+        try (NodeRuntime apple = start(1)) {
             awaitVersions(apple, List.of(OURS));
             CompletableFuture<GroupMessage> greeting = new CompletableFuture<>();
             Group later = apple.joinGroup("quorate/versions", greeting::complete);
@@ -89,7 +90,7 @@ class MemberVersionsTest {
 
     @Test
     void attributesKeepTheirBytes() {
-        try (EmbeddedClusterManager apple = start(1)) {
+        try (NodeRuntime apple = start(1)) {
             List<byte[]> sent = new CopyOnWriteArrayList<>();
             Group listener = apple.joinGroup("quorate/attributes", message -> sent.add(message.payload()));
             listener.send("{}".getBytes(StandardCharsets.UTF_8)).join();

@@ -67,10 +67,10 @@ class ReadinessTest {
     @Test
     void aMemberThatKeepsNoReplicaExcusesTheMissingStore() {
         try (ClusterManager apple = start(1);
-                EmbeddedClusterManager daemon = NodeSettings.of(CONFIG, NodeId.of(2))
+                NodeRuntime daemon = NewNode.of(CONFIG, NodeId.of(2))
                         .transport(new MemoryTransport(network))
                         .key(new byte[128])
-                        .build(NewNode::of)) {
+                        .runtime()) {
             daemon.start().join();
             assertThat(apple.whenReady())
                     .succeedsWithin(LONG)

@@ -46,7 +46,7 @@ class RecordedNodeTest {
                 new NodeEffect.Note(true, "the token was lost"),
                 new NodeEffect.ViewInstalled(new RingView(new RingId(1, 5), both, both, List.of(), quorum)));
         List<String> heard = new ArrayList<>();
-        NodeSettings builder = NodeSettings.of(
+        NewNode builder = NewNode.of(
                         ClusterConfig.builder("orchard")
                                 .crypto(CryptoConfig.NONE)
                                 .transport("manual")
@@ -66,9 +66,8 @@ class RecordedNodeTest {
                     }
                 });
         try (Recording recording = new Recording();
-                EmbeddedClusterManager node = new EmbeddedClusterManager(
-                        builder,
-                        (c, s, q) -> new NodeAssembly.EngineHandle(engine, Map::of, () -> quorum),
+                NodeRuntime node = builder.runtime(
+                        (c, s, q) -> new NodeResources.EngineHandle(engine, Map::of, () -> quorum),
                         Clock.systemUTC())) {
             recording.start();
             node.start();

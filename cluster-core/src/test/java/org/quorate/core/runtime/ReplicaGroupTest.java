@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorate.ClusterConfig;
-import org.quorate.ClusterStore;
 import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
@@ -30,7 +29,7 @@ class ReplicaGroupTest {
     private static final long STORED_SEQUENCE = 1_000_000;
 
     private final MemoryNetwork network = new MemoryNetwork(1);
-    private final List<EmbeddedClusterManager> nodes = new ArrayList<>();
+    private final List<NodeRuntime> nodes = new ArrayList<>();
     private final ClusterConfig config = ClusterConfig.builder("orchard")
             .transport("memory")
             .node(NodeConfig.of(1, "apple", "127.0.0.1"))
@@ -39,39 +38,19 @@ class ReplicaGroupTest {
 
     @AfterEach
     void closeAll() {
-        nodes.forEach(EmbeddedClusterManager::close);
+        nodes.forEach(NodeRuntime::close);
     }
 
-    private EmbeddedClusterManager start(int id) {
-        EmbeddedClusterManager node = NodeSettings.of(config, NodeId.of(id))
+    private NodeRuntime start(int id) {
+        NodeRuntime node = NewNode.of(config, NodeId.of(id))
                 .transport(new MemoryTransport(network))
                 .key(new byte[128])
-                .build(NewNode::of);
+                .runtime();
         nodes.add(node);
-        node.attach(new NodeStore() {
-            @Override
-            public boolean hadData() {
-                return false;
-            }
-
+        node.start(new NodeService() {
             @Override
             public long open() {
                 return STORED_SEQUENCE;
-            }
-
-            @Override
-            public ClusterStore forCluster() {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
-            public CompletableFuture<Void> retire(NodeId leaving) {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
-            public ClusterStore forApplication() {
-                throw new AssertionError();
             }
 
             @Override
@@ -82,7 +61,6 @@ class ReplicaGroupTest {
             @Override
             public void close() {}
         });
-        node.start();
         return node;
     }
 
@@ -93,7 +71,7 @@ class ReplicaGroupTest {
         private final BlockingQueue<View> views = new LinkedBlockingQueue<>();
         private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
 
-        Program(EmbeddedClusterManager node) {
+        Program(NodeRuntime node) {
             this.group = node.replicaGroup();
         }
 

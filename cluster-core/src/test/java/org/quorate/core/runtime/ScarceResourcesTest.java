@@ -74,7 +74,7 @@ class ScarceResourcesTest {
             Path folder = Path.of(arguments[0]);
             for (Class<?> each : List.of(
                     ClusterException.class,
-                    EmbeddedClusterManager.class,
+                    NodeRuntime.class,
                     Survivor.class,
                     MemoryTransport.class,
                     VoteQuorum.class,
@@ -82,12 +82,12 @@ class ScarceResourcesTest {
                 loadAll(Path.of(
                         each.getProtectionDomain().getCodeSource().getLocation().toURI()));
             Survivor cluster = new Survivor(folder);
-            try (EmbeddedClusterManager node = cluster.start(1)) {
+            try (NodeRuntime node = cluster.start(1)) {
                 cluster.losePeer(node, "descriptors", Survivor::allDescriptors);
                 cluster.losePeer(node, "space", () -> List.of(fill(folder.resolve("filler"))));
             }
             Closeable filler = fill(folder.resolve("filler"));
-            try (EmbeddedClusterManager node = cluster.start(1)) {
+            try (NodeRuntime node = cluster.start(1)) {
                 Await.until(
                         LONG,
                         "one member",
@@ -111,12 +111,12 @@ class ScarceResourcesTest {
             for (String name : names) Class.forName(name, false, Survivor.class.getClassLoader());
         }
 
-        private EmbeddedClusterManager start(int id) {
-            NodeSettings builder = NodeSettings.of(config, NodeId.of(id))
+        private NodeRuntime start(int id) {
+            NewNode builder = NewNode.of(config, NodeId.of(id))
                     .transport(new MemoryTransport(network))
                     .key(new byte[128]);
             if (id == 1) builder.dataDir(folder.resolve("node")); // the other one would free descriptors when it ends
-            EmbeddedClusterManager node = builder.build(NewNode::of);
+            NodeRuntime node = builder.runtime();
             node.start();
             return node;
         }
@@ -125,8 +125,8 @@ class ScarceResourcesTest {
             List<Closeable> begin() throws IOException;
         }
 
-        private void losePeer(EmbeddedClusterManager node, String what, Shortage shortage) throws IOException {
-            try (EmbeddedClusterManager peer = start(2)) {
+        private void losePeer(NodeRuntime node, String what, Shortage shortage) throws IOException {
+            try (NodeRuntime peer = start(2)) {
                 Await.until(
                         LONG,
                         "two members",
@@ -145,7 +145,7 @@ class ScarceResourcesTest {
             }
         }
 
-        private static String members(EmbeddedClusterManager node) {
+        private static String members(NodeRuntime node) {
             return node.status()
                     .thenApply(status -> ""
                             + status.view().members().stream().map(Member::id).toList())

@@ -11,10 +11,12 @@ import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 
 /**
- * Records its inputs and answers each with the next effects of the test. Ignores the group of the attributes, which every
+ * Records its inputs and answers each with the next effects of the test. Ignores the groups that every
  * node joins.
  */
 final class ScriptedEngine implements Engine<NodeInput, NodeEffect> {
+    private static final List<String> EVERY_NODE = List.of(MemberAttributes.GROUP, MemberAttributes.VERSIONS_GROUP);
+
     final List<String> heard = new ArrayList<>();
     private final ArrayDeque<List<NodeEffect>> answers = new ArrayDeque<>();
     long deadline = Long.MAX_VALUE;
@@ -29,7 +31,7 @@ final class ScriptedEngine implements Engine<NodeInput, NodeEffect> {
     @Override
     public void step(long nowNanos, NodeInput input, Effects<NodeEffect> out) {
         if (broken) throw new IllegalStateException("broken on purpose");
-        if (input instanceof NodeInput.JoinGroup join && join.group().equals(MemberAttributes.GROUP)) return;
+        if (input instanceof NodeInput.JoinGroup join && EVERY_NODE.contains(join.group())) return;
         String text = input.toString();
         if (input instanceof NodeInput.Packet packet) text = "Packet" + Arrays.toString(packet.bytes());
         if (input instanceof NodeInput.Send send)

@@ -6,13 +6,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.quorate.ClusterConfig;
+import org.quorate.ClusterListener;
 import org.quorate.CryptoConfig;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.Registration;
 import org.quorate.RingId;
+import org.quorate.View;
 import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.RingView;
 import org.quorate.spi.QuorumProvider;
@@ -24,7 +28,7 @@ final class ScriptedNode {
     final List<String> log = new CopyOnWriteArrayList<>();
     final ManualTransport transport = new ManualTransport(log);
     final ScriptedEngine engine = new ScriptedEngine();
-    final NodeSettings settings = NodeSettings.of(
+    final NewNode settings = NewNode.of(
                     ClusterConfig.builder("orchard")
                             .crypto(CryptoConfig.NONE)
                             .transport("manual")
@@ -37,12 +41,10 @@ final class ScriptedNode {
             .quorumProvider(QuorumProvider.of("all", in -> RuleDecision.quorate("always")));
 
     /** Starts the node in the quorate view 1.5 of both nodes. */
-    EmbeddedClusterManager start() {
+    NodeRuntime start() {
         engine.answer(view(5, true, 1, 2));
-        EmbeddedClusterManager node = new EmbeddedClusterManager(
-                settings,
-                (c, s, q) -> new NodeAssembly.EngineHandle(engine, Map::of, () -> quorum(true)),
-                Clock.systemUTC());
+        NodeRuntime node = settings.runtime(
+                (c, s, q) -> new NodeResources.EngineHandle(engine, Map::of, () -> quorum(true)), Clock.systemUTC());
         node.start();
         transport.turn();
         return node;
@@ -53,6 +55,15 @@ final class ScriptedNode {
         engine.answer(effects);
         transport.arrive(9);
         transport.turn();
+    }
+
+    static Registration onView(NodeRuntime node, Consumer<View> action) {
+        return node.addListener(new ClusterListener() {
+            @Override
+            public void onView(View view) {
+                action.accept(view);
+            }
+        });
     }
 
     static NodeEffect view(long sequence, boolean quorate, int... members) {

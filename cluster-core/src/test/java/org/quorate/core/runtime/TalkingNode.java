@@ -22,7 +22,7 @@ import org.quorate.knet.KnetTransport;
 /** A node on loopback sockets that reads its configuration from {@link #file} at each reload, says one number after the other, and keeps what it hears. */
 final class TalkingNode {
     final int id;
-    final EmbeddedClusterManager manager;
+    final NodeRuntime manager;
     final Group group;
     /** "node:number", in the order in which they came. */
     final List<String> heard = new CopyOnWriteArrayList<>();
@@ -36,11 +36,11 @@ final class TalkingNode {
     TalkingNode(int id, ClusterConfig config) {
         this.id = id;
         this.file = new Fresh(config, new byte[128]);
-        manager = NodeSettings.of(config, NodeId.of(id))
+        manager = NewNode.of(config, NodeId.of(id))
                 .transport(new KnetTransport())
                 .key(new byte[128])
                 .source(() -> new Fresh(file.config(), file.key().clone()))
-                .build(NewNode::of);
+                .runtime();
         group = manager.joinGroup("fruit", message -> heard.add(message.sender().node() + ":" + message.text()));
         manager.start();
     }

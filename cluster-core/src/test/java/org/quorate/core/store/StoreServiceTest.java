@@ -33,7 +33,7 @@ import org.quorate.StoreReplica;
 import org.quorate.StoreReplica.State;
 import org.quorate.StoreStatus;
 import org.quorate.Transaction;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.node.EmbeddedClusterManager;
 import org.quorate.spi.EventLoop;
 import org.quorate.testing.TestCluster;
 
@@ -365,8 +365,10 @@ class StoreServiceTest {
             ClusterStore store = cluster.node(3).store();
             store.put("a", "1").join();
             // From the event loop, so that the first one cannot be complete before the second one begins.
-            EventLoop loop =
-                    ((EmbeddedClusterManager) cluster.node(3)).replicaGroup().loop();
+            EventLoop loop = ((EmbeddedClusterManager) cluster.node(3))
+                    .runtime()
+                    .replicaGroup()
+                    .loop();
             CompletableFuture.supplyAsync(
                             () -> CompletableFuture.allOf(
                                     store.admin().reset(), store.admin().reset()),

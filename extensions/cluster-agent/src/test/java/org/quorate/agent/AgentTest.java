@@ -24,7 +24,7 @@ import org.quorate.ClusterManager;
 import org.quorate.Group;
 import org.quorate.NodeConfig;
 import org.quorate.agent.json.JsonObject;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.node.EmbeddedClusterManager;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 import org.quorate.spi.LinkTransport;
@@ -87,7 +87,7 @@ class AgentTest {
         TestAgent agent = apple().start();
         EmbeddedClusterManager node =
                 (EmbeddedClusterManager) agent.agent().node().join();
-        node.stop(new ClusterException(Code.KILLED_BY_PEER, "node 2 stopped this node"));
+        node.runtime().stop(new ClusterException(Code.KILLED_BY_PEER, "node 2 stopped this node"));
         assertThat(agent.outcome()).isEqualTo(new Agent.Outcome(1, "node 2 stopped this node"));
 
         assertThat(agent(() -> node(7)).start().outcome().why()).contains("node 7 is not in the node list");

@@ -18,7 +18,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.agent.json.JsonObject;
-import org.quorate.core.runtime.EmbeddedClusterManager;
+import org.quorate.core.node.EmbeddedClusterManager;
 
 /** An agent waits for a cluster, runs the node that is created or joined, and waits again when that has left. */
 @Timeout(180)
@@ -135,7 +135,7 @@ class WaitingAgentTest {
         agent.awaitPrinted("\"cluster\":\"garden\"", "\"event\":\"group\",\"group\":\"news\"");
         EmbeddedClusterManager node =
                 (EmbeddedClusterManager) agent.agent().node().join();
-        node.stop(new ClusterException(Code.REMOVED, "this node was removed"));
+        node.runtime().stop(new ClusterException(Code.REMOVED, "this node was removed"));
         agent.awaitPrinted("\"cluster\":\"garden\"", "\"state\":\"STANDALONE\",\"why\":\"this node was removed\"");
         assertThat(agent.ask("status").text("why")).hasValue("this node was removed");
     }

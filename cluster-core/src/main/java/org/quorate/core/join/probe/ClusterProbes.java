@@ -17,9 +17,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
-import org.quorate.ClusterManager;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.Replies;
@@ -61,14 +61,14 @@ public final class ClusterProbes implements MemberProbes, RequestHandler, AutoCl
     /**
      * Joins the request group.
      *
-     * @param cluster a node, which may not have started yet
+     * @param groups joins a request group on a node, which may not have started yet
      * @param self the ID of the node
      * @param node the same node
      */
-    public ClusterProbes(ClusterManager cluster, NodeId self, ProbingNode node) {
+    public ClusterProbes(BiFunction<String, RequestHandler, RequestGroup> groups, NodeId self, ProbingNode node) {
         this.self = self;
         this.node = node;
-        this.members = cluster.joinRequestGroup(GROUP, this);
+        this.members = groups.apply(GROUP, this);
     }
 
     /** {@inheritDoc} Waits up to 6 s for the members' replies. Must not be called on the callback executor. */

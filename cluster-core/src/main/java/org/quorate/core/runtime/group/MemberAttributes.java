@@ -28,7 +28,7 @@ public final class MemberAttributes implements GroupHandle.LoopListener {
     public static final String GROUP = "quorate/attributes";
 
     /** The group in which nodes publish the attribute {@link #VERSION}. Older releases are not in it. */
-    static final String VERSIONS_GROUP = "quorate/versions";
+    public static final String VERSIONS_GROUP = "quorate/versions";
 
     static final String VERSION = "version";
 

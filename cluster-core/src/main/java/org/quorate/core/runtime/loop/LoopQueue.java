@@ -1,9 +1,12 @@
 package org.quorate.core.runtime.loop;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.LinkStatus;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.spi.EventLoop;
 
@@ -24,7 +27,7 @@ public final class LoopQueue implements EventLoop {
     }
 
     private final ReentrantLock lock = new ReentrantLock();
-    /** Bounded by {@link org.quorate.core.runtime.group.InFlightMessages}, {@link org.quorate.core.runtime.callback.PendingRequests} and the number of groups. */
+    /** Bounded by the limits for messages in flight, pending requests and groups. */
     private final ArrayDeque<Request> early = new ArrayDeque<>(); // guarded by lock
 
     private volatile @Nullable Running running; // changed under lock
@@ -63,6 +66,18 @@ public final class LoopQueue implements EventLoop {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the present links. On the event loop. */
+    public List<LinkStatus> links() {
+        return running().driver.links();
+    }
+
+    /** Stops the node before its next effect. On the event loop. */
+    public void stopNode(ClusterException.Code reason, String why) {
+        Running present = running;
+        if (present != null) present.driver.stop(reason, why);
+        else add(driver -> driver.stop(reason, why));
     }
 
     @Override

@@ -200,7 +200,7 @@ public final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     /** Returns the present links. On the event loop. */
-    public List<LinkStatus> links() {
+    List<LinkStatus> links() {
         return session == null ? List.of() : session.links();
     }
 

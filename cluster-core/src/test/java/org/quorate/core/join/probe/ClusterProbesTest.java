@@ -28,10 +28,8 @@ import org.quorate.core.join.server.MemberProbes;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.join.wire.Secret;
-import org.quorate.core.runtime.EmbeddedClusterManager;
 import org.quorate.core.runtime.NewNode;
-import org.quorate.core.runtime.NodeSettings;
-import org.quorate.core.runtime.ProbingNode;
+import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.knet.KnetTransport;
 import org.quorate.testkit.FreePort;
 
@@ -41,12 +39,12 @@ class ClusterProbesTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final int[] ports = {FreePort.udp(), FreePort.udp()};
-    private final List<EmbeddedClusterManager> nodes = new ArrayList<>();
+    private final List<NodeRuntime> nodes = new ArrayList<>();
     private final List<ClusterProbes> probes = new ArrayList<>();
 
     @AfterEach
     void closeAll() {
-        nodes.forEach(EmbeddedClusterManager::close);
+        nodes.forEach(NodeRuntime::close);
     }
 
     private static String address(int node, int link) {
@@ -61,10 +59,10 @@ class ClusterProbesTest {
             config.link(
                     LinkConfig.of(link).withPort(ports[link]).withPings(Duration.ofMillis(50), Duration.ofSeconds(1)));
         for (int id = 1; id <= members; id++) {
-            EmbeddedClusterManager node = NodeSettings.of(config.build(), NodeId.of(id))
+            NodeRuntime node = NewNode.of(config.build(), NodeId.of(id))
                     .transport(new KnetTransport())
                     .key(new byte[128])
-                    .build(NewNode::of);
+                    .runtime();
             nodes.add(node);
             node.start();
         }
@@ -74,8 +72,8 @@ class ClusterProbesTest {
 
     /** Until all who take part know of each other: a member is asked only from its own join on, which is an ordered message. */
     private void takePart(int id) {
-        EmbeddedClusterManager node = nodes.get(id - 1);
-        probes.add(new ClusterProbes(node, NodeId.of(id), (ProbingNode) node));
+        NodeRuntime node = nodes.get(id - 1);
+        probes.add(new ClusterProbes(node::joinRequestGroup, NodeId.of(id), node.probes()));
         until(() -> probes.stream().allMatch(each -> each.members().size() == probes.size()));
     }
 

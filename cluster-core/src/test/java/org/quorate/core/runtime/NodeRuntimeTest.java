@@ -66,9 +66,9 @@ import org.quorate.spi.TransportSettings.PeerLink;
 
 /** A node's life around its engine: the order of effects and callbacks, answers to users, failures, and the end. */
 @Timeout(60)
-class EmbeddedClusterManagerTest {
+class NodeRuntimeTest {
     private static final NodeId SELF = NodeId.of(1);
-    private static final GroupMember ME = new GroupMember(SELF, NodeAssembly.processId());
+    private static final GroupMember ME = new GroupMember(SELF, NodeResources.processId());
     private static final GroupMember OTHER = new GroupMember(NodeId.of(2), 8);
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
@@ -85,11 +85,11 @@ class EmbeddedClusterManagerTest {
             .node(NodeConfig.of(2, "pear", "127.0.0.2", "127.0.1.2").withVotes(3))
             .node(NodeConfig.of(3, "plum", "127.0.0.3", "127.0.1.3"))
             .build();
-    private NodeSettings builder = NodeSettings.of(config, SELF)
+    private NewNode builder = NewNode.of(config, SELF)
             .transport(transport)
             .stateStore(store)
             .quorumProvider(QuorumProvider.of("all", in -> RuleDecision.quorate("always")));
-    private @Nullable EmbeddedClusterManager node;
+    private @Nullable NodeRuntime node;
 
     @AfterEach
     void end() {
@@ -97,10 +97,9 @@ class EmbeddedClusterManagerTest {
         if (node != null) node.close();
     }
 
-    private EmbeddedClusterManager build() {
-        EmbeddedClusterManager built = new EmbeddedClusterManager(
-                builder,
-                (c, s, q) -> new NodeAssembly.EngineHandle(
+    private NodeRuntime build() {
+        NodeRuntime built = builder.runtime(
+                (c, s, q) -> new NodeResources.EngineHandle(
                         engine, () -> Map.of("tokens", 5L, "shared", 2L), () -> quorumState(true, "fine")),
                 Clock.fixed(NOON, ZoneOffset.UTC));
         node = built;
@@ -108,10 +107,10 @@ class EmbeddedClusterManagerTest {
     }
 
     /** A node in the view 1.5 of itself and node 2, with callbacks run at once. */
-    private EmbeddedClusterManager member() {
+    private NodeRuntime member() {
         builder.callbackExecutor(transport::runAside);
         engine.answer(new NodeEffect.ViewInstalled(view(5, false, 1, 2)));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         built.start();
         transport.turn();
         return built;
@@ -218,7 +217,7 @@ class EmbeddedClusterManagerTest {
     void aFailedWriteStopsTheNodeAndNothingAfterItIsDone() {
         builder.listener(noting).callbackExecutor(transport::runAside);
         engine.answer(persist(1), send(2));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         CompletionStage<View> start = built.start();
         transport.turn();
         store.fail();
@@ -233,7 +232,7 @@ class EmbeddedClusterManagerTest {
     @Test
     void aDiskThatHangsStopsTheNodeAtTheBound() {
         engine.answer(persist(1));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         built.start();
         transport.turn();
         NodeEffect[] many = new NodeEffect[EffectQueue.MAX_HELD];
@@ -278,7 +277,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void anEngineThatThrowsStopsTheNode() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         engine.broken = true;
         packet();
         assertThat(built.state()).isEqualTo(NodeState.FAILED);
@@ -288,7 +287,7 @@ class EmbeddedClusterManagerTest {
     @Test
     void aStopEffectFailsTheStart() {
         engine.answer(new NodeEffect.Stop(Code.CONFIG_VERSION_MISMATCH, "version 3, theirs 4"), send(1));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         CompletionStage<View> start = built.start();
         transport.turn();
         assertThat(reasonOf(start)).isEqualTo(Code.CONFIG_VERSION_MISMATCH);
@@ -298,7 +297,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aTransportThatFailsOrSeesATwinStopsTheNode() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         transport.listener().nodeIdClash("from 10.0.0.7");
         assertThat(built.state()).isEqualTo(NodeState.FAILED);
         assertThat(reasonOf(built.whenClosed())).isEqualTo(Code.NODE_ID_CLASH);
@@ -313,7 +312,7 @@ class EmbeddedClusterManagerTest {
                 .answer(
                         new NodeEffect.QuorumChanged(quorumState(true, "ok")),
                         new NodeEffect.ViewInstalled(view(9, true, 1, 2)));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         CompletionStage<View> start = built.start();
         start.thenAccept(v -> log.add("started " + v.id()));
         transport.turn();
@@ -347,7 +346,7 @@ class EmbeddedClusterManagerTest {
             }
         });
         builder.listener(noting);
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         assertThat(log).containsExactly("view 1.5", "quorum false");
         assertThat(built.state()).isEqualTo(NodeState.MEMBER);
     }
@@ -387,7 +386,7 @@ class EmbeddedClusterManagerTest {
             }
         });
         engine.answer(new NodeEffect.ViewInstalled(view(5, true, 1)));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         Group group = built.joinGroup("g", message -> {});
         built.start();
         transport.turn();
@@ -412,18 +411,18 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void quorumIsAwaited() {
-        EmbeddedClusterManager built = member();
-        CompletableFuture<Quorum> awaited = built.whenQuorate();
+        NodeRuntime built = member();
+        CompletableFuture<Quorum> awaited = built.membership().whenQuorate();
         assertThat(awaited).isNotDone();
         engine.answer(new NodeEffect.QuorumChanged(quorumState(true, "ok")));
         packet();
         assertThat(get(awaited).state().message()).isEqualTo("ok");
-        assertThat(get(built.whenQuorate()).state().message()).isEqualTo("ok");
+        assertThat(get(built.membership().whenQuorate()).state().message()).isEqualTo("ok");
     }
 
     @Test
     void theStatusHasEverything() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         engine.answer(new NodeEffect.ViewInstalled(view(9, true, 1, 3)));
         packet();
         CompletionStage<ClusterStatus> answer = built.status();
@@ -458,7 +457,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void theStatusWaitsForTheFirstView() {
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         built.start();
         CompletionStage<ClusterStatus> early = built.status();
         transport.turn();
@@ -470,13 +469,13 @@ class EmbeddedClusterManagerTest {
 
     // groups
 
-    private Map<String, Long> countersOf(EmbeddedClusterManager built) {
+    private Map<String, Long> countersOf(NodeRuntime built) {
         CompletionStage<ClusterStatus> status = built.status();
         transport.turn();
         return get(status).counters();
     }
 
-    private Group joined(EmbeddedClusterManager built) {
+    private Group joined(NodeRuntime built) {
         Group group = built.joinGroup("g", new GroupListener() {
             @Override
             public void onMessage(GroupMessage message) {
@@ -500,7 +499,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aSendIsAnsweredAfterItsDelivery() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group group = joined(built);
         assertThat(engine.heard).endsWith("0 JoinGroup[group=g, member=0]");
         assertThat(group.members()).containsExactly(ME, OTHER);
@@ -519,7 +518,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aSendThatIsNotTakenFails() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group group = joined(built);
         engine.answer(new NodeEffect.SendFailed(0, Code.QUEUE_FULL, "full"));
         CompletionStage<Void> sent = group.send(new byte[1]);
@@ -529,7 +528,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void anAnswerFindsRoomHoweverManyWaitForSome() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group group = joined(built);
         RequestGroup asked = built.joinRequestGroup("prices", (from, request) -> new byte[] {7});
         String name = RequestGroup.GROUP_PREFIX + "prices";
@@ -558,7 +557,7 @@ class EmbeddedClusterManagerTest {
         assertThat(get(statusOf(built)).counters()).containsEntry("requests.serving", 0L);
     }
 
-    private CompletionStage<ClusterStatus> statusOf(EmbeddedClusterManager built) {
+    private CompletionStage<ClusterStatus> statusOf(NodeRuntime built) {
         CompletionStage<ClusterStatus> status = built.status();
         transport.turn();
         return status;
@@ -566,17 +565,17 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void whatIsAskedOfANodeIsBoundedAndFailsAtTheEnd() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         List<CompletionStage<?>> waiting = new ArrayList<>();
         for (int i = 0; i < 4096; i++) {
             built.status();
-            waiting.add(built.whenQuorate());
+            waiting.add(built.membership().whenQuorate());
         }
         for (int i = 0; i < 62; i++) waiting.add(built.quorumOverrides().setExpectedVotes(1));
         waiting.add(built.quorumOverrides().setVotes(NodeId.of(1), 1));
         waiting.add(built.quorumOverrides().cancelWaitForAll());
         assertThat(reasonOf(built.status())).isEqualTo(Code.QUEUE_FULL);
-        assertThat(reasonOf(built.whenQuorate())).isEqualTo(Code.QUEUE_FULL);
+        assertThat(reasonOf(built.membership().whenQuorate())).isEqualTo(Code.QUEUE_FULL);
         assertThat(reasonOf(built.quorumOverrides().setExpectedVotes(1))).isEqualTo(Code.QUEUE_FULL);
         assertThat(reasonOf(built.quorumOverrides().setVotes(NodeId.of(1), 1))).isEqualTo(Code.QUEUE_FULL);
         assertThat(reasonOf(built.quorumOverrides().cancelWaitForAll())).isEqualTo(Code.QUEUE_FULL);
@@ -586,7 +585,7 @@ class EmbeddedClusterManagerTest {
         packet();
         for (CompletionStage<?> each : waiting) assertThat(reasonOf(each)).isEqualTo(Code.CLOSED);
         assertThat(reasonOf(built.status())).isEqualTo(Code.CLOSED);
-        assertThat(reasonOf(built.whenQuorate())).isEqualTo(Code.CLOSED);
+        assertThat(reasonOf(built.membership().whenQuorate())).isEqualTo(Code.CLOSED);
         assertThat(reasonOf(built.quorumOverrides().setVotes(NodeId.of(1), 1))).isEqualTo(Code.CLOSED);
         assertThatThrownBy(() -> built.joinRequestGroup("h", (from, request) -> request))
                 .isInstanceOfSatisfying(
@@ -596,7 +595,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void sendsUnderWayAreBoundedAndFailAtTheEnd() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group group = joined(built);
         List<CompletionStage<Void>> sent = new ArrayList<>();
         for (int i = 0; i < InFlightMessages.MAX_OUTSTANDING; i++) sent.add(group.send(new byte[1]));
@@ -622,7 +621,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aGroupCanBeJoinedAgainAfterLeaving() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group first = joined(built);
         CompletionStage<Void> left = first.leave();
         first.close();
@@ -657,7 +656,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void twoMembersOfOneGroupHearOnTheirOwn() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         joined(built);
         List<String> heard = new ArrayList<>();
         Group second = built.joinGroup("g", message -> {
@@ -684,7 +683,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aMemberThatChangesItsPayloadAtOnceHarmsNoOther() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         List<Byte> heard = new ArrayList<>();
         GroupListener clearing = message -> {
             heard.add(message.payload()[0]);
@@ -705,7 +704,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void whatIsUnderWayWhenAMemberIsGoneFails() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group group = joined(built);
         CompletionStage<Void> sent = group.send(new byte[1]);
         group.close();
@@ -719,7 +718,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void whoIsToldFullHearsWhenThereIsRoom() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         Group group = joined(built);
         get(group.whenWritable());
         for (int i = 0; i < InFlightMessages.MAX_OUTSTANDING; i++)
@@ -754,7 +753,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aGroupNameHas1To128Bytes() {
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         for (String wrong : List.of("", "x".repeat(129), "ä".repeat(65), "x".repeat(128) + "\0"))
             assertThatThrownBy(() -> built.joinGroup(wrong, message -> {}))
                     .isInstanceOf(IllegalArgumentException.class);
@@ -766,7 +765,7 @@ class EmbeddedClusterManagerTest {
     /** Each of them would be "?" on the wire, and all of them one group. */
     @Test
     void aNameThatHasNoUtf8IsRefused() {
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         for (String wrong : List.of("\ud800", "a\udc00b", "\udc00\ud800", "x\ud83d")) {
             assertThatThrownBy(() -> built.joinGroup(wrong, message -> {}))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -780,7 +779,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void whatIsAskedBeforeTheStartIsDoneAfterIt() {
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         built.joinGroup("g", message -> {}).send(new byte[] {1});
         built.start();
         transport.turn();
@@ -843,7 +842,7 @@ class EmbeddedClusterManagerTest {
     @Test
     void leavingIsInOrder() {
         builder.listener(noting);
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         engine.answer(send(1), new NodeEffect.Left());
         built.depart();
         transport.turn();
@@ -853,19 +852,19 @@ class EmbeddedClusterManagerTest {
         assertThat(log.subList(log.size() - 3, log.size()))
                 .startsWith("all [1]")
                 .contains("closed Optional.empty", "transport closed");
-        assertThat(store.closed).isFalse();
+        assertThat(store.closed).isTrue();
         assertThat(reasonOf(built.start())).isEqualTo(Code.CLOSED);
     }
 
     @Test
     void aNodeIsStartedOnce() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         assertThatThrownBy(built::start).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
     void closingANodeThatWasNotStartedIsNothing() {
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         built.close();
         built.close();
         assertThat(built.state()).isEqualTo(NodeState.LEFT);
@@ -875,7 +874,7 @@ class EmbeddedClusterManagerTest {
     @Test
     void closingIsBoundedAndFreesTheThreads() {
         engine.answer(new NodeEffect.ViewInstalled(view(5, false, 1)));
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         get(startAndTurn(built));
         long begin = System.nanoTime();
         built.close();
@@ -888,7 +887,7 @@ class EmbeddedClusterManagerTest {
         assertThat(ownThreads()).isEmpty();
     }
 
-    private CompletionStage<View> startAndTurn(EmbeddedClusterManager built) {
+    private CompletionStage<View> startAndTurn(NodeRuntime built) {
         CompletionStage<View> start = built.start();
         transport.turn();
         return start;
@@ -903,13 +902,13 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void aMissingKeyIsSaid() {
-        builder = NodeSettings.of(
+        builder = NewNode.of(
                         ClusterConfig.builder("x")
                                 .node(NodeConfig.of(1, "a", "127.0.0.1"))
                                 .build(),
                         SELF)
                 .transport(transport);
-        EmbeddedClusterManager built = build();
+        NodeRuntime built = build();
         assertThatThrownBy(() -> get(built.start()))
                 .hasRootCauseMessage("no key is set; encryption is on and needs the cluster's key of 128..4096 bytes");
         assertThat(built.state()).isEqualTo(NodeState.FAILED);
@@ -940,7 +939,7 @@ class EmbeddedClusterManagerTest {
 
     @Test
     void packetsAfterTheEndAreIgnored() {
-        EmbeddedClusterManager built = member();
+        NodeRuntime built = member();
         engine.answer(new NodeEffect.Left());
         built.depart();
         transport.turn();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,17 +31,17 @@ import org.quorate.spi.QuorumState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds and opens the parts of a node. Each method blocks and may throw a {@link ClusterException}. */
-final class NodeAssembly {
+/** Finds and opens the resources of a node. Each method blocks and may throw a {@link ClusterException}. */
+final class NodeResources {
     /** Directory of the quorum provider's state in the state store. */
     static final String QUORUM_FOLDER = "quorum";
 
     private static final int VOTEQUORUM_SERVICE = 5;
     private static final int FIRST_FREE_SERVICE = 32;
     private static final int LAST_SERVICE = 63;
-    private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeResources.class);
 
-    private NodeAssembly() {}
+    private NodeResources() {}
 
     /**
      * An engine, with access to its counters and quorum decision.
@@ -82,17 +81,13 @@ final class NodeAssembly {
         return (int) ProcessHandle.current().pid();
     }
 
-    static LinkTransport transport(NodeSettings settings) {
-        return settings.transport()
+    static LinkTransport transport(NodeSettings settings, RuntimeOptions options) {
+        return options.transport()
                 .orElseGet(() -> Providers.transport(settings.config().transport()));
     }
 
-    /**
-     * Returns the application's store, or one in the data directory, or one in memory if there is no data directory.
-     */
+    /** Returns a store in the data directory, or one in memory if there is no data directory. */
     static StateStore store(NodeSettings settings) {
-        Optional<StateStore> given = settings.stateStore();
-        if (given.isPresent()) return given.get();
         if (settings.dataDir().isPresent()) {
             Duration token = Duration.ofNanos(RingTimers.of(settings.config()).tokenNanos());
             return FileStateStore.open(settings.dataDir().get(), settings.self(), token);
@@ -107,10 +102,14 @@ final class NodeAssembly {
      * Creates the quorum engine from its stored state. Passes the source of the provider's warnings to {@code warned}.
      */
     static QuorumEngine quorum(
-            NodeSettings settings, StateStore store, QuorumHost host, Consumer<QuorumWarnings> warned)
+            NodeSettings settings,
+            RuntimeOptions options,
+            StateStore store,
+            QuorumHost host,
+            Consumer<QuorumWarnings> warned)
             throws IOException {
         ClusterConfig config = settings.config();
-        QuorumProvider provider = settings.quorumProvider().orElseGet(() -> Providers.quorum(config.quorumProvider()));
+        QuorumProvider provider = options.quorumProvider().orElseGet(() -> Providers.quorum(config.quorumProvider()));
         Map<String, byte[]> memory = new HashMap<>();
         for (String name : store.names(QUORUM_FOLDER))
             store.read(QUORUM_FOLDER + "/" + name).ifPresent(value -> memory.put(name, value));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.time.Clock;
 import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +21,7 @@ import org.quorate.spi.QuorumSettings;
 import org.quorate.spi.QuorumState;
 
 /** A quorum provider cannot take the place of one of the node's own services; what a node may take of the heap. */
-class NodeAssemblyTest {
+class NodeResourcesTest {
     private record Engine(int number) implements QuorumEngine {
         @Override
         public OptionalInt service() {
@@ -76,15 +75,15 @@ class NodeAssemblyTest {
     @ParameterizedTest
     @CsvSource({"16, 2", "64, 4", "1024, 64", "8796093022207, 64"})
     void messagesInPiecesTakeASixteenthOfTheHeap(long heapMib, int mib) {
-        assertThat(NodeAssembly.partialBytes(heapMib << 20)).isEqualTo(mib << 20);
+        assertThat(NodeResources.partialBytes(heapMib << 20)).isEqualTo(mib << 20);
     }
 
     private static QuorumEngine open(int service) throws IOException {
         ClusterConfig config = ClusterConfig.builder("c")
                 .node(NodeConfig.of(1, "n1", "127.0.0.1"))
                 .build();
-        NodeSettings settings = NodeSettings.of(config, NodeId.of(1)).quorumProvider(new Provider(service));
-        QuorumHost host = EmbeddedClusterManager.of(settings, Clock.systemUTC()).life.quorumHost;
-        return NodeAssembly.quorum(settings, new HeapStateStore(), host, warnings -> {});
+        NewNode node = NewNode.of(config, NodeId.of(1)).quorumProvider(new Provider(service));
+        QuorumHost host = node.runtime().life.quorumHost;
+        return NodeResources.quorum(node.settings(), node.options(), new HeapStateStore(), host, warnings -> {});
     }
 }

@@ -1,0 +1,180 @@
+package org.quorate.core.node;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.quorate.ClusterAdmin;
+import org.quorate.ClusterException;
+import org.quorate.ClusterListener;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStatus;
+import org.quorate.ClusterStore;
+import org.quorate.Group;
+import org.quorate.GroupListener;
+import org.quorate.LeaderElection;
+import org.quorate.LockOptions;
+import org.quorate.LockService;
+import org.quorate.Member;
+import org.quorate.Quorum;
+import org.quorate.QuorumOverrides;
+import org.quorate.Readiness;
+import org.quorate.Registration;
+import org.quorate.RequestGroup;
+import org.quorate.RequestHandler;
+import org.quorate.ServiceAdmin;
+import org.quorate.SingletonOptions;
+import org.quorate.SingletonService;
+import org.quorate.SingletonTask;
+import org.quorate.View;
+import org.quorate.core.runtime.NodeRuntime;
+
+/** The node that an application holds: passes each call to one of its parts. Thread-safe. */
+public final class EmbeddedClusterManager implements ClusterManager {
+    private final NodeParts parts;
+    private final NodeRuntime runtime;
+    private final ClusterAdmin admin;
+
+    private EmbeddedClusterManager(NodeParts parts, ClusterAdmin admin) {
+        this.parts = parts;
+        this.runtime = parts.runtime();
+        this.admin = admin;
+    }
+
+    /**
+     * Starts a node and waits for its first view. Every node starts here.
+     *
+     * @param maintenance empty for a node with a fixed configuration
+     * @throws ClusterException if it cannot start; then it has released its resources
+     */
+    static EmbeddedClusterManager start(NodeParts parts, Optional<NodeMaintenance> maintenance) {
+        boolean done = false;
+        try {
+            parts.start(maintenance.stream().toList());
+            maintenance.ifPresent(NodeMaintenance::begin);
+            parts.runtime().awaitFirstView();
+            maintenance.ifPresent(NodeMaintenance::beginCatchUp);
+            ClusterAdmin admin =
+                    maintenance.map(NodeMaintenance::admin).orElseGet(() -> NodeAdmin.fixed(parts.runtime()));
+            done = true;
+            return new EmbeddedClusterManager(parts, admin);
+        } finally {
+            if (!done) parts.close();
+        }
+    }
+
+    /** Returns the runtime of this node. */
+    public NodeRuntime runtime() {
+        return runtime;
+    }
+
+    @Override
+    public Member self() {
+        return runtime.self();
+    }
+
+    @Override
+    public View view() {
+        return runtime.membership().view();
+    }
+
+    @Override
+    public Quorum quorum() {
+        return runtime.membership().quorum();
+    }
+
+    @Override
+    public boolean awaitQuorum(Duration timeout) throws InterruptedException {
+        return runtime.membership().awaitQuorum(timeout);
+    }
+
+    @Override
+    public CompletableFuture<Quorum> whenQuorate() {
+        return runtime.membership().whenQuorate();
+    }
+
+    @Override
+    public Readiness readiness() {
+        return runtime.readiness();
+    }
+
+    @Override
+    public CompletableFuture<Readiness> whenReady() {
+        return runtime.whenReady();
+    }
+
+    @Override
+    public Registration addListener(ClusterListener listener) {
+        return runtime.addListener(listener);
+    }
+
+    @Override
+    public CompletableFuture<Void> setAttributes(Map<String, String> attributes) {
+        return runtime.setAttributes(attributes);
+    }
+
+    @Override
+    public Group joinGroup(String name, GroupListener listener) {
+        return runtime.joinGroup(name, listener);
+    }
+
+    @Override
+    public RequestGroup joinRequestGroup(String name, RequestHandler handler) {
+        return runtime.joinRequestGroup(name, handler);
+    }
+
+    @Override
+    public CompletableFuture<ClusterStatus> status() {
+        return runtime.status();
+    }
+
+    @Override
+    public QuorumOverrides quorumOverrides() {
+        return runtime.quorumOverrides();
+    }
+
+    @Override
+    public ClusterStore store() {
+        return parts.store().forApplication();
+    }
+
+    @Override
+    public LockService locks() {
+        return parts.leases();
+    }
+
+    @Override
+    public LeaderElection election(String name, LockOptions options) {
+        return parts.leases().election(name, options);
+    }
+
+    @Override
+    public SingletonService singleton(String name, SingletonOptions options, SingletonTask task) {
+        return parts.leases().singleton(name, options, task);
+    }
+
+    @Override
+    public ServiceAdmin services() {
+        return parts.leases().services();
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return admin;
+    }
+
+    @Override
+    public CompletableFuture<Void> whenClosed() {
+        return runtime.whenClosed();
+    }
+
+    @Override
+    public String toString() {
+        return runtime.toString();
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

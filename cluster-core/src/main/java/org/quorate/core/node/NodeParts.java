@@ -1,0 +1,72 @@
+package org.quorate.core.node;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.quorate.View;
+import org.quorate.core.lease.LeaseService;
+import org.quorate.core.lease.LeaseSettings;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
+import org.quorate.core.runtime.NodeSettings;
+import org.quorate.core.runtime.NodeState;
+import org.quorate.core.runtime.RuntimeOptions;
+import org.quorate.core.store.StoreService;
+import org.quorate.core.system.OwnThread;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts that every node has, however it starts. Thread-safe.
+ *
+ * @param runtime its membership in the ring
+ * @param store built on the runtime
+ * @param leases built on both
+ */
+public record NodeParts(NodeRuntime runtime, StoreService store, LeaseService leases) implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
+
+    /** Builds the parts. They open nothing before {@link #start}. */
+    public static NodeParts build(NodeSettings settings, RuntimeOptions options, LeaseSettings leases, Clock clock) {
+        NodeRuntime runtime = new NodeRuntime(settings, options, clock);
+        StoreService store = new StoreService(runtime, settings.dataDir(), clock, leases.leaseTime());
+        return new NodeParts(runtime, store, new LeaseService(runtime, store, leases));
+    }
+
+    /**
+     * Starts the runtime; see {@link NodeRuntime#start}. At the end, the locks are given back first, then the
+     * {@code further} services close, and the store last.
+     */
+    public CompletableFuture<View> start(List<? extends NodeService> further) {
+        List<NodeService> services = new ArrayList<>(List.of(store));
+        services.addAll(further);
+        services.add(leases);
+        return runtime.start(services.toArray(NodeService[]::new));
+    }
+
+    /** Gives the holders of locks their declared time to stop, and then leaves the ring. */
+    @Override
+    public void close() {
+        if (runtime.state() == NodeState.MEMBER && leases.hasDeclaredStopTime()) {
+            // the holders may need callbacks to stop
+            if (runtime.inCallback() && closeOnOwnThread()) return;
+            try {
+                leases.stopHolders();
+            } catch (RuntimeException | Error fault) {
+                LOG.warn("node {}: could not release a resource", runtime.id(), fault);
+            }
+        }
+        runtime.close();
+    }
+
+    private boolean closeOnOwnThread() {
+        try {
+            OwnThread.newThread("cluster-" + runtime.id() + "-close", this::close)
+                    .start();
+            return true;
+        } catch (OutOfMemoryError noThread) {
+            return false;
+        }
+    }
+}

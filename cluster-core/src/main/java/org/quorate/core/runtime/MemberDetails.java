@@ -1,0 +1,73 @@
+package org.quorate.core.runtime;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.quorate.NodeId;
+import org.quorate.View;
+import org.quorate.core.runtime.group.LocalGroups;
+import org.quorate.core.runtime.group.MemberAttributes;
+import org.quorate.core.runtime.status.Snapshots.ViewSnapshot;
+import org.quorate.core.runtime.status.StatusTracker;
+
+/**
+ * Exchanges attributes and versions with the other members, and keeps the members of the present view up to date.
+ * Confined to the event loop, except as noted.
+ */
+final class MemberDetails {
+    private final StatusTracker statusTracker;
+    private final Membership membership;
+    private final Listeners listeners;
+    private final MemberAttributes attributes;
+    private final MemberAttributes versions;
+
+    MemberDetails(
+            Map<String, String> own,
+            LocalGroups groups,
+            StatusTracker statusTracker,
+            Membership membership,
+            Listeners listeners) {
+        this.statusTracker = statusTracker;
+        this.membership = membership;
+        this.listeners = listeners;
+        this.attributes = groups.attributes(own, this::attributesReceived);
+        this.versions = groups.versions(this::versionReceived);
+    }
+
+    /** Publishes new attributes of this node. Any thread. */
+    CompletableFuture<Void> publish(Map<String, String> values) {
+        return attributes.set(values);
+    }
+
+    private void attributesReceived(NodeId node, Map<String, String> values) {
+        if (!statusTracker.setAttributes(node, values)) return;
+        update();
+        membership.newestView().ifPresent(present -> {
+            View next = new ViewSnapshot(present.id(), present.members(), List.of(), List.of(), present.quorum());
+            listeners.post(each -> each.onView(next));
+        });
+    }
+
+    private void versionReceived(NodeId node, String version) {
+        if (statusTracker.setVersion(node, version)) update();
+    }
+
+    /** Applies new votes, addresses and attributes to the members of the present view. */
+    void update() {
+        Optional<ViewSnapshot> last = membership.newestView();
+        if (last.isEmpty() || membership.isStopped()) return;
+        ViewSnapshot next = statusTracker.view(membership.quorum().state());
+        membership.update(new ViewSnapshot(
+                next.id(),
+                next.members(),
+                next.joined(),
+                next.left(),
+                last.get().quorum()));
+    }
+
+    void count(Map<String, Long> counters) {
+        attributes.count(counters);
+        versions.count(counters);
+    }
+}

@@ -1,0 +1,224 @@
+package org.quorate.core.runtime;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.quorate.ClusterException;
+import org.quorate.ClusterListener;
+import org.quorate.ClusterStatus;
+import org.quorate.Group;
+import org.quorate.GroupListener;
+import org.quorate.Member;
+import org.quorate.NodeId;
+import org.quorate.QuorumOverrides;
+import org.quorate.Readiness;
+import org.quorate.Registration;
+import org.quorate.ReloadReport;
+import org.quorate.RequestGroup;
+import org.quorate.RequestHandler;
+import org.quorate.View;
+import org.quorate.core.runtime.callback.Callbacks;
+import org.quorate.core.runtime.group.ReplicaGroup;
+import org.quorate.core.system.OwnThread;
+import org.quorate.internal.StateStore;
+
+/**
+ * One member of the ring, on which the other parts of a node are built: its view, its groups, its callbacks and its
+ * life. Futures that it returns complete in callbacks, so dependent stages never run on the event loop. Methods without
+ * a comment are those of {@link org.quorate.ClusterManager}. Thread-safe.
+ */
+public final class NodeRuntime implements AutoCloseable {
+    private static final long LISTENERS_MILLIS = 1000;
+
+    private final NodeSettings settings;
+    final NodeLifecycle life;
+    private final RuntimeParts parts;
+    private final OwnProbes probes;
+
+    /** Creates the runtime. It opens nothing before {@link #start}. */
+    public NodeRuntime(NodeSettings settings, RuntimeOptions options, Clock clock) {
+        this(settings, options, clock, NodeResources.EngineFactory::real, NodeResources::store);
+    }
+
+    NodeRuntime(
+            NodeSettings settings,
+            RuntimeOptions options,
+            Clock clock,
+            NodeResources.EngineFactory engines,
+            Function<NodeSettings, StateStore> stores) {
+        this.settings = settings;
+        this.life = new NodeLifecycle(settings, options, clock, engines, stores);
+        this.parts = life.parts;
+        this.probes = new OwnProbes(
+                settings.self(),
+                () -> NodeResources.transport(settings, options),
+                life::session,
+                parts.loopQueue,
+                parts.callbacks);
+    }
+
+    /**
+     * Opens the services and the sockets, and joins the other nodes. Completes with the first view; fails with a
+     * {@link ClusterException} if the node cannot start. Call it once.
+     *
+     * @param services opened in this order, and closed in the reverse order
+     */
+    public CompletableFuture<View> start(NodeService... services) {
+        return life.start(List.of(services));
+    }
+
+    /**
+     * Waits for the first view and returns it. Waits up to one second for the listeners to receive it first, but no
+     * longer, because a listener may be waiting for the calling thread.
+     *
+     * @throws ClusterException if the node could not be started
+     */
+    public View awaitFirstView() {
+        boolean unused = OwnThread.await(life.started(), LISTENERS_MILLIS);
+        try {
+            return parts.membership.installed().join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof ClusterException refused) throw refused;
+            throw failed;
+        }
+    }
+
+    /** Like {@link Membership#awaitQuorum}, until the node has been ready once. */
+    public boolean awaitFirstReadiness(Duration timeout) throws InterruptedException {
+        try {
+            parts.readiness.first().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException late) {
+            return false;
+        } catch (ExecutionException ended) {
+            throw ended.getCause() instanceof ClusterException why ? why : new IllegalStateException(ended);
+        }
+    }
+
+    /** Returns the id of this node. */
+    public NodeId id() {
+        return settings.self();
+    }
+
+    public Member self() {
+        return parts.membership.view().member(id()).orElseThrow();
+    }
+
+    /** Returns the node's state. */
+    public NodeState state() {
+        return life.state();
+    }
+
+    /** Returns the view and the quorum. */
+    public Membership membership() {
+        return parts.membership;
+    }
+
+    /** Returns the callbacks of this node. */
+    public Callbacks callbacks() {
+        return parts.callbacks;
+    }
+
+    /** Whether the calling thread runs a callback of this node. Such a thread must not wait for the node. */
+    public boolean inCallback() {
+        return parts.callbacks.inCallback();
+    }
+
+    /** Returns the group through which the replicated store uses the ring. */
+    public ReplicaGroup replicaGroup() {
+        return parts.groups.store();
+    }
+
+    /** Receives each change of the store's condition, on the event loop. */
+    public void storeChanged(StoreCondition condition) {
+        parts.readiness.storeChanged(condition);
+    }
+
+    /** Returns the probes on the sockets of this node. */
+    public ProbingNode probes() {
+        return probes;
+    }
+
+    /** Returns the longest recent time for which this node did not run although it had work. */
+    public Duration longestPause() {
+        return life.longestPause();
+    }
+
+    public Registration addListener(ClusterListener listener) {
+        return parts.listeners.add(listener, state() != NodeState.NEW);
+    }
+
+    public Readiness readiness() {
+        return parts.readiness.get();
+    }
+
+    public CompletableFuture<Readiness> whenReady() {
+        return parts.readiness.whenReady();
+    }
+
+    public CompletableFuture<Void> whenClosed() {
+        return life.whenClosed();
+    }
+
+    public CompletableFuture<Void> setAttributes(Map<String, String> attributes) {
+        return parts.members.publish(attributes);
+    }
+
+    public Group joinGroup(String name, GroupListener listener) {
+        return parts.groups.join(name, listener);
+    }
+
+    public RequestGroup joinRequestGroup(String name, RequestHandler handler) {
+        return parts.groups.requests(name, handler);
+    }
+
+    public CompletableFuture<ClusterStatus> status() {
+        return life.status();
+    }
+
+    public QuorumOverrides quorumOverrides() {
+        return parts.requests;
+    }
+
+    /** Makes all nodes read their configuration again; see {@link org.quorate.ClusterAdmin#reload}. */
+    public CompletableFuture<ReloadReport> reload() {
+        return parts.requests.reload();
+    }
+
+    /** Makes only this node read its configuration again, because the others already use it. */
+    public CompletableFuture<ReloadReport> reloadHere() {
+        return parts.requests.reloadHere();
+    }
+
+    /** Stops the node immediately as failed, without notifying the other nodes. */
+    public void stop(ClusterException why) {
+        life.stop(why);
+    }
+
+    /** Begins to leave the ring, and notifies the other nodes. {@link #whenClosed} reports the end. */
+    public void depart() {
+        life.depart();
+    }
+
+    /** Leaves the ring and waits, at most 4.7 s, until the resources are released. */
+    @Override
+    public void close() {
+        life.close();
+    }
+
+    /** Returns name and id, such as {@code node app-1 (1)}. */
+    @Override
+    public String toString() {
+        return settings.config()
+                .node(id())
+                .map(entry -> "node " + entry.displayName() + " (" + id() + ")")
+                .orElseGet(() -> "node " + id());
+    }
+}

@@ -1,0 +1,67 @@
+package org.quorate.core.runtime;
+
+import java.time.Clock;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.quorate.ClusterException.Code;
+import org.quorate.NodeId;
+import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.runtime.callback.CallbackBounds;
+import org.quorate.core.runtime.callback.CallbackQueue;
+import org.quorate.core.runtime.group.GroupChannel;
+import org.quorate.core.runtime.group.LocalGroups;
+import org.quorate.core.runtime.loop.LoopQueue;
+import org.quorate.core.runtime.status.StatusTracker;
+
+/** The parts of the runtime that hold no resources, and so exist before the node starts and after it has stopped. */
+final class RuntimeParts {
+    final LoopQueue loopQueue = new LoopQueue();
+    final StatusTracker statusTracker;
+    final CallbackQueue callbacks;
+    final Membership membership;
+    final Listeners listeners;
+    final GroupChannel groupChannel;
+    final LocalGroups groups;
+    final MemberDetails members;
+    final NodeReadiness readiness;
+    final EngineRequests requests;
+
+    /** {@code inNode} returns whether the node needs the calling thread. */
+    RuntimeParts(NodeSettings settings, RuntimeOptions options, Clock clock, BooleanSupplier inNode) {
+        NodeId self = settings.self();
+        statusTracker = new StatusTracker(settings.config(), self, clock);
+        boolean unused = statusTracker.setAttributes(self, options.attributes());
+        CallbackBounds bounds = CallbackBounds.ofHeap(Runtime.getRuntime().maxMemory());
+        callbacks = new CallbackQueue(self, bounds, options.callbackExecutor(), inNode, this::backpressureChanged);
+        membership = new Membership(callbacks);
+        listeners = new Listeners(membership, callbacks, loopQueue, callback -> post(0, callback));
+        groupChannel = new GroupChannel(loopQueue, callbacks, this::post);
+        groups = new LocalGroups(self, settings.config(), NodeResources.processId(), loopQueue, groupChannel);
+        members = new MemberDetails(options.attributes(), groups, statusTracker, membership, listeners);
+        readiness = new NodeReadiness(self, groups.store(), callbacks);
+        requests = new EngineRequests(loopQueue, callbacks);
+    }
+
+    private void backpressureChanged() {
+        loopQueue.submit(() -> new NodeInput.CallbackBacklog(callbacks.backpressure()));
+    }
+
+    /** Queues a callback in the order of the protocol. On the event loop. */
+    private void post(int bytes, Runnable callback) {
+        if (membership.isStopped() || callbacks.post(bytes, callback)) return;
+        loopQueue.stopNode(
+                Code.QUEUE_FULL,
+                "this node's callback queue is full with " + callbacks.size()
+                        + " callbacks; dropping one would break the order, so the node stops. Make the listeners faster");
+    }
+
+    /** Returns the counters of callbacks and groups in a new map. */
+    Map<String, Long> counters() {
+        TreeMap<String, Long> counters = new TreeMap<>();
+        callbacks.count(counters);
+        groups.count(counters);
+        members.count(counters);
+        return counters;
+    }
+}
