@@ -7,21 +7,21 @@ import org.quorate.ClusterManager;
 import org.quorate.examples.json.JsonObject;
 
 /**
- * The former name of {@link org.quorate.agent.AgentCommands}.
+ * The former name of {@link org.quorate.agent.command.AgentCommands}.
  *
  * @deprecated use that class, which is in another artifact
  */
 @Deprecated
 @SuppressWarnings("deprecation")
 public final class AgentCommands {
-    private final org.quorate.agent.AgentCommands delegate;
+    private final org.quorate.agent.command.AgentCommands delegate;
 
-    AgentCommands(org.quorate.agent.AgentCommands delegate) {
+    AgentCommands(org.quorate.agent.command.AgentCommands delegate) {
         this.delegate = delegate;
     }
 
     public static AgentCommands of(ClusterManager running) {
-        return new AgentCommands(org.quorate.agent.AgentCommands.of(running));
+        return new AgentCommands(org.quorate.agent.command.AgentCommands.of(running));
     }
 
     public CompletableFuture<ClusterManager> node() {

@@ -20,9 +20,19 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.Progress;
+import org.quorate.agent.command.AgentCommands;
+import org.quorate.agent.command.ChangeCommands;
+import org.quorate.agent.command.GroupCommands;
+import org.quorate.agent.command.LockedJob;
+import org.quorate.agent.command.Setup;
+import org.quorate.agent.command.SupportBundle;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.NodeReport;
 import org.quorate.agent.report.StatusJson;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
+import org.quorate.agent.socket.AdminSocket;
+import org.quorate.agent.socket.Failures;
 
 /**
  * Runs one node: starts it, serves the admin socket, prints the events, and stops the node on {@link #stop}. If the

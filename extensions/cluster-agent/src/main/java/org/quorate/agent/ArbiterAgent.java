@@ -6,8 +6,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import org.quorate.Arbiter;
+import org.quorate.agent.command.RequestShapes;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ArbiterReport;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
+import org.quorate.agent.socket.AdminSocket;
 
 /** Answers the commands below {@code quorate qnetd} on the admin socket of an arbiter's data directory. */
 public final class ArbiterAgent implements AutoCloseable {

@@ -13,6 +13,7 @@ import org.quorate.Quorum;
 import org.quorate.View;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.StatusJson;
+import org.quorate.agent.socket.Failures;
 
 /** Writes the callbacks of a node to an {@link EventLog}. */
 final class NodeEvents implements ClusterListener {

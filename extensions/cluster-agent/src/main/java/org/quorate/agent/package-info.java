@@ -1,7 +1,7 @@
 /**
  * A process that runs one node. {@link org.quorate.agent.Agent} runs it, {@link
- * org.quorate.agent.EventLog} prints its events as JSON, and {@link org.quorate.agent.AdminSocket}
- * accepts requests from local processes of the same user, which use {@link org.quorate.agent.AdminClient}.
+ * org.quorate.agent.EventLog} prints its events as JSON, and {@link org.quorate.agent.socket.AdminSocket}
+ * accepts requests from local processes of the same user, which use {@link org.quorate.agent.socket.AdminClient}.
  */
 @NullMarked
 package org.quorate.agent;

@@ -24,6 +24,8 @@ import org.quorate.ClusterManager;
 import org.quorate.Group;
 import org.quorate.NodeConfig;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
 import org.quorate.core.node.EmbeddedClusterManager;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
 import org.quorate.Lease;
 import org.quorate.NodeId;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.testing.TestCluster;
 

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 
 /** An agent in this JVM and what it prints. */
 public final class TestAgent implements AutoCloseable {
@@ -68,7 +69,7 @@ public final class TestAgent implements AutoCloseable {
     }
 
     /** Sends a request, and returns the answer without the lines before it. */
-    JsonObject ask(JsonObject request) {
+    public JsonObject ask(JsonObject request) {
         try (AdminClient client = AdminClient.connect(dataDir)) {
             client.send(request, TIMEOUT);
             while (true) {
@@ -78,7 +79,7 @@ public final class TestAgent implements AutoCloseable {
         }
     }
 
-    JsonObject ask(String command) {
+    public JsonObject ask(String command) {
         return ask(command(command));
     }
 

@@ -18,6 +18,8 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
 import org.quorate.core.node.EmbeddedClusterManager;
 
 /** An agent waits for a cluster, runs the node that is created or joined, and waits again when that has left. */

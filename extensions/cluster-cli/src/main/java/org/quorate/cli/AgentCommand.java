@@ -19,7 +19,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterManager;
 import org.quorate.agent.Agent;
 import org.quorate.agent.EventLog;
-import org.quorate.agent.SupportBundle;
+import org.quorate.agent.command.SupportBundle;
 import org.quorate.agent.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

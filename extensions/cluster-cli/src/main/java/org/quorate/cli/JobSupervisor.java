@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.quorate.agent.AdminClient;
-import org.quorate.agent.AdminException;
 import org.quorate.agent.job.GuardedCommand;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
 
 /**
  * The client's side of {@code quorate lock}: starts the command when the lock is granted, and stops it by the last

@@ -2,9 +2,9 @@ package org.quorate.cli;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.quorate.agent.AdminClient;
-import org.quorate.agent.AdminException;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

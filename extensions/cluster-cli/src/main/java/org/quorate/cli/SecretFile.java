@@ -12,7 +12,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.quorate.agent.Failures;
+import org.quorate.agent.socket.Failures;
 
 /**
  * A file with a password or a token, as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark,

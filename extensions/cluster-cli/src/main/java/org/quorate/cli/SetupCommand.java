@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.quorate.ClusterManager;
-import org.quorate.agent.AdminClient;
-import org.quorate.agent.AdminException;
-import org.quorate.agent.Failures;
-import org.quorate.agent.Setup;
+import org.quorate.agent.command.Setup;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.Failures;
 
 /** A command that creates or joins a cluster: in the agent of the data directory, or here if no agent is running. */
 abstract class SetupCommand extends QuorateCommand {

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.quorate.agent.AdminClient;
-import org.quorate.agent.SupportBundle;
+import org.quorate.agent.command.SupportBundle;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

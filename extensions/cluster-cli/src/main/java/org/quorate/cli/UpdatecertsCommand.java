@@ -3,9 +3,9 @@ package org.quorate.cli;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
-import org.quorate.agent.AdminClient;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ConfigJson;
+import org.quorate.agent.socket.AdminClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package org.quorate.cli;
 
-import org.quorate.agent.SupportBundle;
+import org.quorate.agent.command.SupportBundle;
 import picocli.CommandLine.IVersionProvider;
 
 /** The version in the jar's manifest. */

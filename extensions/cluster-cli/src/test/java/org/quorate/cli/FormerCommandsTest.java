@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterManager;
-import org.quorate.agent.AdminClient;
 import org.quorate.agent.TestAgent;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The commands and flags of commit 47cb840 have their effect. {@code SurfaceCompatibilityTest} checks their form. */

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
 import org.quorate.Group;
 import org.quorate.Transaction;
-import org.quorate.agent.AdminClient;
 import org.quorate.agent.TestAgent;
 import org.quorate.agent.json.JsonFormatException;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The commands {@code store}, through an agent with a node of its own. */

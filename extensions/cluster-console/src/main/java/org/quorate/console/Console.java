@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.quorate.ClusterManager;
 import org.quorate.agent.Agent;
-import org.quorate.agent.AgentCommands;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

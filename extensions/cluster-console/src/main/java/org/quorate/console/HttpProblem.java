@@ -3,9 +3,9 @@ package org.quorate.console;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.quorate.ClusterException;
-import org.quorate.agent.AdminException;
-import org.quorate.agent.Failures;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.Failures;
 
 /** A request that is refused or has failed. Source: RFC 9457. */
 final class HttpProblem extends RuntimeException {

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.Registration;
-import org.quorate.agent.Failures;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ConfigJson;
 import org.quorate.agent.report.NodeReport;
 import org.quorate.agent.report.StatusJson;
+import org.quorate.agent.socket.Failures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,7 +15,7 @@ import org.quorate.Quorum;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumDeviceStatus.Vote;
 import org.quorate.View;
-import org.quorate.agent.Failures;
+import org.quorate.agent.socket.Failures;
 
 /** Writes the callbacks of a node to the {@link ActivityLog}, and reports that its status has changed. */
 final class NodeActivity implements ClusterListener {

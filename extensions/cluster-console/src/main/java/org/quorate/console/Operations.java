@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.agent.AgentCommands;
-import org.quorate.agent.Failures;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.Failures;
 import org.quorate.console.Route.Call;
 
 /** Executes the agent's commands for users, logs who changed what, and tracks long changes. Thread-safe. */

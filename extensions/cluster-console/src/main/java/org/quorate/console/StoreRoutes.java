@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
 import org.quorate.Transaction;
-import org.quorate.agent.Failures;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.Failures;
 import org.quorate.console.Route.Call;
 
 /** Browses and edits the store. Every change names the version of the entry that it replaces. */

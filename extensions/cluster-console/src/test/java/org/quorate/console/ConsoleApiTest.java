@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
-import org.quorate.agent.AgentCommands;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The HTTP API of an embedded console, and its defences. */

@@ -33,10 +33,10 @@ import org.quorate.ClusterManager;
 import org.quorate.Lease;
 import org.quorate.LockService;
 import org.quorate.SingletonService;
-import org.quorate.agent.AdminClient;
 import org.quorate.agent.TestAgent;
 import org.quorate.agent.job.GuardedCommand;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The commands for locks and services, through an agent in this JVM. {@link LockFaultsTest} has a whole cluster. */

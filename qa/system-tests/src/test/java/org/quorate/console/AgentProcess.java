@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.agent.AdminClient;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 import org.quorate.cli.TestLauncher;
 import org.quorate.testkit.LoopbackAddress;
 

@@ -15,8 +15,8 @@ import org.quorate.NodeId;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumDeviceStatus.Vote;
 import org.quorate.TotemConfig;
-import org.quorate.agent.Failures;
 import org.quorate.agent.report.StatusText;
+import org.quorate.agent.socket.Failures;
 import org.quorate.cli.scratch.LoopbackTransport;
 import org.quorate.cli.scratch.TemporaryDirectory;
 

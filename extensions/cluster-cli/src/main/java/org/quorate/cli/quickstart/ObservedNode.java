@@ -32,7 +32,7 @@ import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.View;
-import org.quorate.agent.Failures;
+import org.quorate.agent.socket.Failures;
 
 /**
  * One node of the example, with a log of its events. Callbacks run on the node's thread; this object's monitor guards

@@ -21,8 +21,8 @@ import org.quorate.RingId;
 import org.quorate.StoreEntry;
 import org.quorate.TotemConfig;
 import org.quorate.View;
-import org.quorate.agent.Failures;
 import org.quorate.agent.report.StatusText;
+import org.quorate.agent.socket.Failures;
 import org.quorate.cli.scratch.LoopbackTransport;
 import org.quorate.cli.scratch.TemporaryDirectory;
 

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.quorate.agent.AdminClient;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
 import org.quorate.testkit.LoopbackAddress;
 
 /** A data directory and the agent that runs on it, of one build after another. */

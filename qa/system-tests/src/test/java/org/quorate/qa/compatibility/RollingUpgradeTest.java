@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.agent.AdminClient;
-import org.quorate.agent.AdminException;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
 
 /** Agents of the last release are upgraded one by one under writes, and go back as {@code docs/compatibility.md} says. */
 @Tag("long")

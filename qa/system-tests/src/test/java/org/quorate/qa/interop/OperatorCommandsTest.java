@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.quorate.agent.AdminClient;
+import org.quorate.agent.socket.AdminClient;
 import org.quorate.interop.Await;
 import org.quorate.interop.CommandResult;
 import org.quorate.interop.CorosyncCluster;

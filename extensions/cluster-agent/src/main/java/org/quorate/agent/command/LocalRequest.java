@@ -1,8 +1,10 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
 
 /** A request from within this process. Its client is gone when {@code result} is complete or cancelled. */
 record LocalRequest(JsonObject body, Consumer<JsonObject> lines, CompletableFuture<JsonObject> result)

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import static org.quorate.agent.json.JsonShape.EMPTY;
 import static org.quorate.agent.json.JsonShape.Type.FLAG;
@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.json.JsonShape;
+import org.quorate.agent.socket.AdminException;
 
 /**
  * The fields of each command that has any or changes something. A request is checked before its command runs, so a
  * command may take a field that it cannot read as absent.
  */
-final class RequestShapes {
+public final class RequestShapes {
     private static final JsonShape PLAIN =
             EMPTY.optional(TEXT, "command", "format").optional(NUMBER, "schema");
     private static final JsonShape TIMED = PLAIN.optional(NUMBER, "timeoutMillis", "limitMillis");
@@ -35,7 +36,7 @@ final class RequestShapes {
     private RequestShapes() {}
 
     /** Throws an {@link AdminException} if {@code request} does not fit {@code command}. */
-    static void check(String command, JsonObject request) {
+    public static void check(String command, JsonObject request) {
         JsonShape shape = ALL.get(command);
         if (shape == null) return;
         if (!shape.has("dryRun") && request.isTrue("dryRun"))

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.socket;
 
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>The socket is created in a directory that only the owner can enter. It is moved to its final place after its
  * permissions are set, so no other user can ever connect.
  */
-final class AdminSocket implements AutoCloseable, AdminSession.Owner {
+public final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     /** Most clients at a time. */
     static final int MAX_CLIENTS = 16;
 
@@ -85,7 +85,7 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
      * @param handler is called on the socket's thread and must not block
      * @throws AdminException if another agent is running on the directory, or the socket cannot be created
      */
-    static AdminSocket open(Path directory, Duration clientTimeout, Consumer<AdminRequest> handler) {
+    public static AdminSocket open(Path directory, Duration clientTimeout, Consumer<AdminRequest> handler) {
         Path path = SocketFile.in(directory);
         if (SocketFile.isServed(path))
             throw new AdminException(
@@ -161,7 +161,7 @@ final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     }
 
     /** Ends all streams with an error. Thread-safe. */
-    void endStreams(String why, String reason) {
+    public void endStreams(String why, String reason) {
         execute(() -> List.copyOf(sessions).forEach(session -> session.endStream(why, reason)));
     }
 

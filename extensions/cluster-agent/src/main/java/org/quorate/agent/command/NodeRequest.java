@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +13,7 @@ import org.quorate.GroupMessage;
 import org.quorate.NodeId;
 import org.quorate.Replies;
 import org.quorate.RequestGroup;
+import org.quorate.agent.socket.Failures;
 
 /** A request to those members of a request group that are on one node. */
 final class NodeRequest {

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +23,9 @@ import org.quorate.LockOptions;
 import org.quorate.LockService;
 import org.quorate.agent.job.Job;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
+import org.quorate.agent.socket.Failures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The agent's side of {@code quorate lock}: holds a lock for as long as any process of the client's job runs. Tells the
  * client by when it has to stop the job, and kills the job itself if the client is dead or late. Needs its own thread.
  */
-final class LockedJob {
+public final class LockedJob {
     private static final Logger LOG = LoggerFactory.getLogger(LockedJob.class);
 
     /** Contains an empty file for each job, named by its id. */
@@ -75,7 +78,7 @@ final class LockedJob {
         atLeastMillis = request.body().number("atLeastMillis").orElse(0);
     }
 
-    static void start(ClusterManager node, AdminRequest request, Path dataDir) {
+    public static void start(ClusterManager node, AdminRequest request, Path dataDir) {
         request.keepOpen();
         Thread thread = new Thread(
                 () -> {
@@ -91,7 +94,7 @@ final class LockedJob {
     }
 
     /** Kills the jobs of an agent that has crashed. Call this before the node starts, which frees their locks at once. */
-    static void killFormerJobs(Path dataDir) {
+    public static void killFormerJobs(Path dataDir) {
         Path directory = dataDir.resolve(DIRECTORY);
         if (!Files.isDirectory(directory)) return;
         try (Stream<Path> files = Files.list(directory)) {

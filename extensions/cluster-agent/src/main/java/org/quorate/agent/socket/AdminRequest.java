@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.socket;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +9,7 @@ import org.quorate.agent.json.JsonObject;
  * A request from a client of the {@code AdminSocket}. The handler sends any number of {@link #line}s and then one
  * answer with {@link #succeed} or {@link #fail}. Thread-safe. Only {@link #message} blocks.
  */
-interface AdminRequest {
+public interface AdminRequest {
     /** Returns the request. */
     JsonObject body();
 

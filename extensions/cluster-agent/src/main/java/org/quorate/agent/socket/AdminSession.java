@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.socket;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

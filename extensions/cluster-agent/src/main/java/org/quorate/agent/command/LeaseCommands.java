@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +14,8 @@ import org.quorate.ServiceAdmin;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.LastKnown;
 import org.quorate.agent.report.LeaseReports;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
 
 /** The commands {@code lead}, {@code leases} and {@code services}. */
 final class LeaseCommands {

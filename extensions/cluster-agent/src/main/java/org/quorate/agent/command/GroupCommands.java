@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,9 +20,11 @@ import org.quorate.NodeId;
 import org.quorate.Replies;
 import org.quorate.RequestGroup;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
 
 /** The commands {@code group}: each client is a member of its own, until it disconnects or has its answer. */
-final class GroupCommands {
+public final class GroupCommands {
     /** Longest timeout of a request: less than the client timeout of the socket. */
     private static final int MAX_REQUEST_MILLIS = 8000;
 
@@ -36,7 +38,7 @@ final class GroupCommands {
     private GroupCommands() {}
 
     /** Joins a group and passes its messages and changes to {@code listener} as JSON. */
-    static Group listen(ClusterManager node, String name, Consumer<JsonObject> listener) {
+    public static Group listen(ClusterManager node, String name, Consumer<JsonObject> listener) {
         return node.joinGroup(name, new GroupListener() {
             @Override
             public void onMessage(GroupMessage message) {

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.time.Duration;
 import java.time.ZoneId;
@@ -26,6 +26,9 @@ import org.quorate.agent.report.NodeReport;
 import org.quorate.agent.report.StatusJson;
 import org.quorate.agent.report.StatusText;
 import org.quorate.agent.report.StoreHealth;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
+import org.quorate.agent.socket.Failures;
 
 /**
  * Executes the requests of an agent's clients. The field {@code command} selects the command. Reports also have the
@@ -48,7 +51,7 @@ public final class AgentCommands {
      * @param awaited returns what a starting node is waiting for; empty if nothing
      * @param further commands of the agent itself
      */
-    AgentCommands(
+    public AgentCommands(
             Supplier<CompletableFuture<ClusterManager>> node,
             Supplier<String> awaited,
             Map<String, Consumer<AdminRequest>> further) {
@@ -129,7 +132,7 @@ public final class AgentCommands {
                 name, r -> r.answer(CompletableFuture.supplyAsync(() -> command.apply(r.body())), answer -> answer));
     }
 
-    void accept(AdminRequest request) {
+    public void accept(AdminRequest request) {
         String name = request.body().text("command").orElse("");
         Consumer<AdminRequest> command = commands.get(name);
         if (command == null)
@@ -145,7 +148,7 @@ public final class AgentCommands {
     }
 
     /** Runs {@code command}, if necessary when the node has started. */
-    void whenStarted(AdminRequest request, BiConsumer<ClusterManager, AdminRequest> command) {
+    public void whenStarted(AdminRequest request, BiConsumer<ClusterManager, AdminRequest> command) {
         then(node.get().copy().orTimeout(MAX_START_MILLIS, TimeUnit.MILLISECONDS), (started, failure) -> {
             if (failure != null) {
                 if (isTimeout(failure))
@@ -162,7 +165,7 @@ public final class AgentCommands {
     }
 
     /** Calls {@code action} with the result or the failure of {@code stage}. */
-    static <T> void then(CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> action) {
+    public static <T> void then(CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> action) {
         stage.whenComplete(action);
     }
 

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
@@ -30,9 +30,12 @@ import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ConfigJson;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
+import org.quorate.agent.socket.Failures;
 
 /** The commands that change the cluster. A client receives lines of kind {@code progress}, then the report. */
-final class ChangeCommands {
+public final class ChangeCommands {
     private static final int MAX_TIMEOUT_MILLIS = 600_000;
     private static final int MAX_TOKEN_SECONDS = 7 * 24 * 3600;
 
@@ -112,7 +115,7 @@ final class ChangeCommands {
     }
 
     /** Returns the report of a change. */
-    static JsonObject json(ChangeReport report) {
+    public static JsonObject json(ChangeReport report) {
         if (!report.problems().isEmpty() || isDryRun(report)) return dryRun(report);
         StringBuilder text = new StringBuilder("Done: ").append(report.change());
         report.configVersion()
@@ -225,7 +228,7 @@ final class ChangeCommands {
     }
 
     /** Reads {@code force}, {@code dryRun}, {@code ifVersion}, {@code prepared} and {@code timeoutMillis}. */
-    static ChangeOptions options(AdminRequest request) {
+    public static ChangeOptions options(AdminRequest request) {
         TreeSet<NodeId> prepared = new TreeSet<>();
         for (JsonObject each : request.body().objects("prepared")) {
             long id = each.number("node").orElse(0);

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -12,8 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.ClusterManager;
+import org.quorate.agent.TestAgent;
 import org.quorate.agent.json.JsonFormatException;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.Failures;
 import org.quorate.testkit.LoopbackAddress;
 
 /** No slip in a request makes the agent do something else than its sender meant. */

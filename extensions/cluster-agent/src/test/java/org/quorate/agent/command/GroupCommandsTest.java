@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,7 @@ import org.quorate.Group;
 import org.quorate.GroupChange;
 import org.quorate.GroupListener;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminRequest;
 
 @Timeout(60)
 class GroupCommandsTest {

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -24,6 +24,7 @@ import org.quorate.ClusterStatus;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.LinksText;
 import org.quorate.agent.report.NodeReport;
+import org.quorate.agent.socket.Failures;
 
 /** Collects text files that help to explain a problem. Never reads a key, certificate, password or token. */
 public final class SupportBundle {
@@ -60,7 +61,7 @@ public final class SupportBundle {
     }
 
     /** Adds the events and threads of an agent. */
-    SupportBundle agent(List<String> events) {
+    public SupportBundle agent(List<String> events) {
         files.put("events.json", events.stream().map(line -> line + "\n").collect(Collectors.joining()));
         StringBuilder threads = new StringBuilder();
         Thread.getAllStackTraces().forEach((thread, frames) -> {
@@ -73,7 +74,7 @@ public final class SupportBundle {
     }
 
     /** Adds the status of a node. */
-    SupportBundle node(NodeReport report) {
+    public SupportBundle node(NodeReport report) {
         ClusterStatus status = report.cluster();
         files.put("status.txt", report.text(ZoneOffset.UTC));
         files.put("status.json", report.json() + "\n");
@@ -83,7 +84,7 @@ public final class SupportBundle {
     }
 
     /** Adds the reason why there is no status. */
-    SupportBundle noNode(Throwable reason) {
+    public SupportBundle noNode(Throwable reason) {
         files.put("status.txt", Failures.message(reason) + "\n");
         return this;
     }

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +17,7 @@ import org.quorate.Link;
 import org.quorate.LinkConfig;
 import org.quorate.NodeSetup;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminException;
 
 /**
  * Creates or joins a cluster in a data directory, as the requests {@code create} and {@code join} describe it. The

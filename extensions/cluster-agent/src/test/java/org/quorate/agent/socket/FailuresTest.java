@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.socket;
 
 /** A request to an agent failed, or no agent is running. The message is for the user. */
 public final class AdminException extends RuntimeException {

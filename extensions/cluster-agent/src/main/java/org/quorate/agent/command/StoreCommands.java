@@ -1,4 +1,4 @@
-package org.quorate.agent;
+package org.quorate.agent.command;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +28,8 @@ import org.quorate.Transaction;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.LastKnown;
 import org.quorate.agent.report.StoreText;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
 
 /** The commands {@code store}. */
 final class StoreCommands {
