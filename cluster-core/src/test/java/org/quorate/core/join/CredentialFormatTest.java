@@ -10,20 +10,13 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeFiles;
-import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
-import org.quorate.core.join.auth.PasswordFile;
 
 /** Passwords and tokens of older versions work; those of newer versions are refused and kept. */
 class CredentialFormatTest extends JoinFixture {
     private static final char[] SECRET = "correct horse battery".toCharArray();
     private static final String LATER_FIELDS = "\"authority\":\"\\w*\",|,\"usedBy\":\\[]";
-
-    private PasswordFile password() throws IOException {
-        return new PasswordFile(world.directory, HostDisk.of(top), world.random);
-    }
 
     private Path edit(String name, String pattern, String replacement, int secondsAfterAuthority) throws IOException {
         Path file = world.directory.resolve(name);
@@ -39,15 +32,15 @@ class CredentialFormatTest extends JoinFixture {
 
     @Test
     void aPasswordWithoutAuthorityWorksUnlessItIsOlderThanTheCluster() throws IOException {
-        password().set(SECRET);
+        world.password.set(SECRET);
         Path file = edit("join.password", LATER_FIELDS, "", 1);
         assertThat(file).content().doesNotContain("authority", "usedBy");
-        assertThat(password().isSet()).isTrue();
+        assertThat(world.password.isSet()).isTrue();
         assertThat(file).content().contains("authority");
         edit("join.password", LATER_FIELDS, "", -1);
-        assertThat(password().isSet()).isFalse();
+        assertThat(world.password.isSet()).isFalse();
         Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(1)));
-        world.client(top.resolve("pear")).join(world.options(), Credential.password(SECRET));
+        world.client(top.resolve("pear")).join(world.options(), JoinWorld.credential(SECRET));
         world.assertWhole(top.resolve("pear"), "with the old password");
     }
 
@@ -63,13 +56,13 @@ class CredentialFormatTest extends JoinFixture {
 
     @Test
     void newerFilesAreRefusedAndKept() throws IOException {
-        password().set(SECRET);
+        world.password.set(SECRET);
         world.token();
         Path passwordFile = edit("join.password", "\"format\"\\s*:\\s*1", "\"format\":2", 1);
         Path tokenFile = edit("join.tokens", "\"format\"\\s*:\\s*1", "\"format\":2", 1);
-        assertThatThrownBy(() -> password().isSet()).hasMessageContaining("join.password has format 2");
-        assertThatThrownBy(() -> password().set(SECRET)).hasMessageContaining("has format 2");
-        assertThatThrownBy(() -> password().clear()).hasMessageContaining("has format 2");
+        assertThatThrownBy(() -> world.password.isSet()).hasMessageContaining("join.password has format 2");
+        assertThatThrownBy(() -> world.password.set(SECRET)).hasMessageContaining("has format 2");
+        assertThatThrownBy(() -> world.password.clear()).hasMessageContaining("has format 2");
         assertThatThrownBy(() -> world.tokens.issue(Duration.ofMinutes(1)))
                 .hasMessageContaining("join.tokens has format 2");
         assertThatThrownBy(() -> world.tokens.clear()).hasMessageContaining("has format 2");

@@ -48,7 +48,7 @@ class EndedCredentialsTest extends JoinFixture {
         world.cluster.remove("pear");
 
         Path again = withKey(key);
-        assertRefused(again, Credential.token(token));
+        assertRefused(again, JoinWorld.credential(token));
         world.client(again).join(world.options(), world.credential());
         world.assertWhole(again, "with a new token");
     }
@@ -73,8 +73,8 @@ class EndedCredentialsTest extends JoinFixture {
         int forced = counting.steps().indexOf("rename to join.members") + 2;
         int at = message == LastMessage.LOST ? forced : forced + 1;
         FailingDisk dying = new FailingDisk(HostDisk.of(top), Fault.KILL_AFTER, at);
-        assertThatThrownBy(
-                        () -> world.client(mole, dying, JoinWorld.PEAR).join(world.options(), Credential.token(token)))
+        assertThatThrownBy(() ->
+                        world.client(mole, dying, JoinWorld.PEAR).join(world.options(), JoinWorld.credential(token)))
                 .isInstanceOf(FailingDisk.Killed.class);
         world.assertWhole(mole, "killed after its last step");
         return Files.readAllBytes(mole.resolve("join.key"));
@@ -90,20 +90,20 @@ class EndedCredentialsTest extends JoinFixture {
     @Test
     void aPasswordEndsWhenANodeThatHasJoinedByItIsRemoved() throws IOException {
         setPassword();
-        world.client(top.resolve("mole")).join(world.options(), Credential.password(SECRET));
+        world.client(top.resolve("mole")).join(world.options(), JoinWorld.credential(SECRET));
         world.cluster.remove("pear");
-        assertRefused(top.resolve("again"), Credential.password(SECRET));
+        assertRefused(top.resolve("again"), JoinWorld.credential(SECRET));
         assertThat(world.directory.resolve("join.password")).doesNotExist();
     }
 
     @Test
     void aJoinThatBeganBeforeTheRemovalIsRefusedToo() throws IOException {
         setPassword();
-        world.client(top.resolve("mole")).join(world.options(), Credential.password(SECRET));
+        world.client(top.resolve("mole")).join(world.options(), JoinWorld.credential(SECRET));
         JoinListener removal = (step, sentence) -> {
             if (step == JoinStep.COMMITTING) world.cluster.remove("pear");
         };
-        assertThatThrownBy(() -> plum(removal).join(world.options(), Credential.password(SECRET)))
+        assertThatThrownBy(() -> plum(removal).join(world.options(), JoinWorld.credential(SECRET)))
                 .isInstanceOfSatisfying(
                         JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.CREDENTIAL_REFUSED));
         assertThat(world.cluster.lists("plum")).isFalse();
@@ -114,13 +114,13 @@ class EndedCredentialsTest extends JoinFixture {
         byte[] key = joinAndKeepTheKey(top.resolve("lost"), world.token(), LastMessage.LOST);
         world.cluster.remove("pear");
         setPassword();
-        world.client(withKey(key)).join(world.options(), Credential.password(SECRET));
-        plum(JoinListener.NONE).join(world.options(), Credential.password(SECRET));
+        world.client(withKey(key)).join(world.options(), JoinWorld.credential(SECRET));
+        plum(JoinListener.NONE).join(world.options(), JoinWorld.credential(SECRET));
         assertThat(world.cluster.lists("plum")).isTrue();
     }
 
     private void setPassword() throws IOException {
-        new PasswordFile(world.directory, HostDisk.of(top), world.random).set(SECRET);
+        world.password.set(SECRET);
     }
 
     /** Another machine. */

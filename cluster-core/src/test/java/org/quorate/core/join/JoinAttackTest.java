@@ -42,7 +42,6 @@ import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
-import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.ScramClient;
 import org.quorate.core.join.auth.TokenFile;
 import org.quorate.core.join.client.JoinClient;
@@ -89,39 +88,36 @@ class JoinAttackTest extends JoinFixture {
         world.assertWhole(top.resolve("pear"), "an honest join after the attack");
     }
 
-    private PasswordFile password() throws IOException {
-        return new PasswordFile(world.directory, HostDisk.of(world.directory), world.random);
-    }
-
     @Test
     void aWrongPasswordIsRefusedLikeAnyOneWhereNoneIsSet() throws IOException {
-        JoinFailure none = refused(world.options(), Credential.password(PASSWORD));
-        password().set(PASSWORD);
-        JoinFailure wrong = refused(world.options(), Credential.password("correct horse batterz".toCharArray()));
+        JoinFailure none = refused(world.options(), JoinWorld.credential(PASSWORD));
+        world.password.set(PASSWORD);
+        JoinFailure wrong = refused(world.options(), JoinWorld.credential("correct horse batterz".toCharArray()));
         assertThat(wrong.why()).isEqualTo(Why.CREDENTIAL_REFUSED).isEqualTo(none.why());
         assertThat(wrong).hasMessage(none.getMessage());
         assertThat(world.count(JoinCounter.REFUSED_CREDENTIAL)).isEqualTo(2);
-        world.client(top.resolve("pear")).join(world.options(), Credential.password(PASSWORD));
+        world.client(top.resolve("pear")).join(world.options(), JoinWorld.credential(PASSWORD));
         world.assertWhole(top.resolve("pear"), "with the right password");
     }
 
     @Test
     void aTokenThatIsUsedEndedUnknownOrAlteredIsRefusedInOneSentence() throws IOException {
         JoinToken used = world.token();
-        world.client(top.resolve("pear")).join(world.options(), Credential.token(used));
+        world.client(top.resolve("pear")).join(world.options(), JoinWorld.credential(used));
         world.await("the token is deleted", () -> world.count(JoinCounter.CONFIRMED) == 1);
         world.cluster.remove("pear");
         Path plum = top.resolve("plum");
         List<String> sentences = new ArrayList<>();
         JoinToken stolen = world.token();
         assertThat(world.tokens.use(stolen.number(), "another joiner")).isTrue();
-        JoinToken unknown = new TokenFile(top, HostDisk.of(top), world.clock, world.random).issue(Duration.ofHours(1));
+        JoinToken unknown = new TokenFile(top, HostDisk.of(top), world.clock, world.random, JoinWorld.ITERATIONS)
+                .issue(Duration.ofHours(1));
         Clock past = Clock.offset(world.clock, Duration.ofHours(-1));
-        JoinToken ended =
-                new TokenFile(world.directory, HostDisk.of(top), past, world.random).issue(Duration.ofMinutes(15));
+        JoinToken ended = new TokenFile(world.directory, HostDisk.of(top), past, world.random, JoinWorld.ITERATIONS)
+                .issue(Duration.ofMinutes(15));
         for (JoinToken each : List.of(used, stolen, unknown, ended)) {
             world.restart(JoinWorld.LIMITS); // forgets the failures of before
-            assertThatThrownBy(() -> world.client(plum).join(world.options(), Credential.token(each)))
+            assertThatThrownBy(() -> world.client(plum).join(world.options(), JoinWorld.credential(each)))
                     .isInstanceOfSatisfying(JoinFailure.class, e -> {
                         assertThat(e.why()).isEqualTo(Why.CREDENTIAL_REFUSED);
                         sentences.add(e.getMessage().replaceAll("port [0-9]+", "port"));
@@ -162,7 +158,7 @@ class JoinAttackTest extends JoinFixture {
 
     @Test
     void guessesAreSlowedDownAndTokensOfOthersStillWork() throws IOException {
-        password().set(PASSWORD);
+        world.password.set(PASSWORD);
         List<JoinMessage.Refused> answers = new ArrayList<>();
         while (world.count(JoinCounter.REFUSED_TOO_EARLY) == 0 && answers.size() < 20) answers.add(guess());
         assertThat(answers).hasSizeGreaterThan(3);
@@ -327,7 +323,7 @@ class JoinAttackTest extends JoinFixture {
         JoinToken token = world.token();
         try (JoinConnection member = greeted();
                 ScramClient proof = new ScramClient(
-                        Credential.token(token),
+                        JoinWorld.credential(token),
                         Fingerprint.bytes(
                                 NodeDirectory.at(world.directory).identity().certificate()),
                         world.random)) {
@@ -406,7 +402,7 @@ class JoinAttackTest extends JoinFixture {
     @Test
     void strangersHearNothingAboutWhatFailedOnTheMember() throws Exception {
         java.nio.file.Files.write(world.directory.resolve("join.password"), new byte[10]);
-        JoinFailure failed = refused(world.options(), Credential.password(PASSWORD));
+        JoinFailure failed = refused(world.options(), JoinWorld.credential(PASSWORD));
         assertThat(failed.why()).isEqualTo(Why.MEMBER_FAILED);
         assertThat(failed).hasMessageContaining("see its log").hasMessageNotContaining("join.password");
     }
@@ -420,7 +416,7 @@ class JoinAttackTest extends JoinFixture {
                 JoinWorld.APPLE,
                 world.cluster,
                 Optional.empty(),
-                password(),
+                world.password,
                 world.tokens,
                 HostDisk.of(top),
                 world.clock,
@@ -572,7 +568,7 @@ class JoinAttackTest extends JoinFixture {
     void aProofIsGoodForOneConversationOnly() throws Exception {
         JoinToken token = world.token();
         ScramClient first = new ScramClient(
-                Credential.token(token),
+                JoinWorld.credential(token),
                 Fingerprint.bytes(NodeDirectory.at(world.directory).identity().certificate()),
                 world.random);
         JoinMessage.Proof recorded;

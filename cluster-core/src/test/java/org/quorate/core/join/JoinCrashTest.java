@@ -20,7 +20,6 @@ import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
-import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.client.JoinFailure;
 import org.quorate.core.join.client.JoinFailure.Why;
@@ -59,14 +58,14 @@ class JoinCrashTest extends JoinFixture {
             JoinToken token = world.token();
             FailingDisk disk = new FailingDisk(HostDisk.of(top), fault, at);
             assertThatThrownBy(() ->
-                            world.client(data, disk, JoinWorld.PEAR).join(world.options(), Credential.token(token)))
+                            world.client(data, disk, JoinWorld.PEAR).join(world.options(), JoinWorld.credential(token)))
                     .as(when)
                     .isInstanceOf(Killed.class);
             boolean isMember = at > last || (at == last && fault == Fault.KILL_AFTER);
             assertThat(isWhole(data)).as(when).isEqualTo(isMember);
             if (!isMember) {
                 assertNotStartable(data, when);
-                world.client(data).join(world.options(), Credential.token(token));
+                world.client(data).join(world.options(), JoinWorld.credential(token));
             }
             world.assertWhole(data, when);
             world.cluster.remove("pear");
@@ -119,7 +118,7 @@ class JoinCrashTest extends JoinFixture {
             FailingDisk disk = new FailingDisk(HostDisk.of(top), fault, at);
             startDying(disk);
             try {
-                world.client(data).join(world.options(), Credential.token(token));
+                world.client(data).join(world.options(), JoinWorld.credential(token));
                 joined++;
             } catch (JoinFailure failed) {
                 assertThat(failed.why()).as(when).isEqualTo(Why.UNREACHABLE);
@@ -127,7 +126,7 @@ class JoinCrashTest extends JoinFixture {
             }
             world.await(when, disk::hasFailed);
             world.restart(JoinWorld.LIMITS);
-            if (!isWhole(data)) world.client(data).join(world.options(), Credential.token(token));
+            if (!isWhole(data)) world.client(data).join(world.options(), JoinWorld.credential(token));
             world.assertWhole(data, when);
             world.cluster.remove("pear");
         }
@@ -150,7 +149,7 @@ class JoinCrashTest extends JoinFixture {
         JoinToken token = world.token();
         FailingDisk counting = new FailingDisk(HostDisk.of(top), Fault.NONE, 0);
         startDying(counting);
-        world.client(top.resolve("count")).join(world.options(), Credential.token(token));
+        world.client(top.resolve("count")).join(world.options(), JoinWorld.credential(token));
         world.assertWhole(top.resolve("count"), "without a fault");
         world.await("the token is deleted", () -> world.count(JoinCounter.CONFIRMED) == 1);
         world.restart(JoinWorld.LIMITS);
@@ -173,7 +172,7 @@ class JoinCrashTest extends JoinFixture {
             JoinToken token = world.token();
             FailingDisk disk = new FailingDisk(HostDisk.of(top), fault, at);
             assertThatThrownBy(() ->
-                            world.client(data, disk, JoinWorld.PEAR).join(world.options(), Credential.token(token)))
+                            world.client(data, disk, JoinWorld.PEAR).join(world.options(), JoinWorld.credential(token)))
                     .as(when)
                     .isInstanceOfSatisfying(
                             JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.DIRECTORY_UNUSABLE))
@@ -183,7 +182,7 @@ class JoinCrashTest extends JoinFixture {
                 assertThat(data.resolve("join.pending")).as(when).doesNotExist();
                 world.await(when + ": the member removes it again", () -> !world.cluster.lists("pear"));
             }
-            world.client(data).join(world.options(), Credential.token(token));
+            world.client(data).join(world.options(), JoinWorld.credential(token));
             world.assertWhole(data, when);
             world.cluster.remove("pear");
         }
@@ -206,7 +205,7 @@ class JoinCrashTest extends JoinFixture {
             String when = "full at " + at + ", " + steps.get(at - 1);
             JoinToken token = world.token();
             startDying(new FailingDisk(HostDisk.of(top), Fault.FULL, at));
-            assertThatThrownBy(() -> world.client(data).join(world.options(), Credential.token(token)))
+            assertThatThrownBy(() -> world.client(data).join(world.options(), JoinWorld.credential(token)))
                     .as(when)
                     .isInstanceOfSatisfying(
                             JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.MEMBER_FAILED))
@@ -214,7 +213,7 @@ class JoinCrashTest extends JoinFixture {
             assertThat(world.cluster.lists("pear")).as(when).isFalse();
             assertThat(Files.exists(data.resolve("join.pending"))).as(when).isFalse();
             world.restart(JoinWorld.LIMITS);
-            world.client(data).join(world.options(), Credential.token(token));
+            world.client(data).join(world.options(), JoinWorld.credential(token));
             world.assertWhole(data, when);
             world.cluster.remove("pear");
         }
@@ -232,7 +231,7 @@ class JoinCrashTest extends JoinFixture {
             JoinToken token = world.token();
             FailingDisk disk = new FailingDisk(HostDisk.of(top), Fault.FULL, at);
             startDying(disk);
-            world.client(data).join(world.options(), Credential.token(token));
+            world.client(data).join(world.options(), JoinWorld.credential(token));
             world.await(when, disk::hasFailed);
             world.restart(JoinWorld.LIMITS);
             world.assertWhole(data, when);
@@ -247,14 +246,14 @@ class JoinCrashTest extends JoinFixture {
         JoinToken token = world.token();
         world.server.close();
         world.server = world.start(HostDisk.of(top), new FullOnceDecided(world.cluster), JoinWorld.LIMITS, 0);
-        assertThatThrownBy(() -> world.client(data).join(world.options(), Credential.token(token)))
+        assertThatThrownBy(() -> world.client(data).join(world.options(), JoinWorld.credential(token)))
                 .isInstanceOfSatisfying(
                         JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.MEMBER_FAILED))
                 .hasMessageContaining("No space left");
         assertThat(NodeDirectory.at(data).isInCluster()).isFalse();
         assertThat(NodeDirectory.at(data).isJoinPending()).isFalse();
         world.restart(JoinWorld.LIMITS);
-        world.client(data).join(world.options(), Credential.token(token));
+        world.client(data).join(world.options(), JoinWorld.credential(token));
         world.assertWhole(data, "second try");
         assertThat(world.cluster.history()).containsExactly("admit pear", "admit pear");
     }

@@ -40,7 +40,6 @@ import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
-import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
 import org.quorate.core.join.client.JoinClient;
 import org.quorate.core.join.client.JoinFailure;
@@ -226,8 +225,29 @@ class JoinTest extends JoinFixture {
     }
 
     @Test
+    void aPasswordAndATokenWorkAtTheRealCostAndAMemberThatAsksForLessIsRefused() throws IOException {
+        char[] secret = "blue plums".toCharArray();
+        world.password.set(secret);
+        for (Credential real : List.of(Credential.password(secret), Credential.token(world.token())))
+            assertThatThrownBy(() -> world.client(data).join(world.options(), real))
+                    .isInstanceOfSatisfying(
+                            JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.MEMBER_NOT_PROVED));
+
+        world.hasRealCost = true;
+        world.restart(JoinWorld.LIMITS);
+        world.client(data).join(world.options(), Credential.token(world.token()));
+        world.assertWhole(data, "by token");
+        world.cluster.remove("pear");
+
+        world.password.set(secret);
+        assertThat(world.directory.resolve("join.password")).content().contains("\"iterations\":600000");
+        world.client(top.resolve("again")).join(world.options(), Credential.password(secret));
+        world.assertWhole(top.resolve("again"), "by password");
+    }
+
+    @Test
     void aMachineThatIsTooSlowForItsFirstLoginConnectsAgain() throws IOException {
-        new PasswordFile(world.directory, HostDisk.of(world.directory), world.random).set("blue plums".toCharArray());
+        world.password.set("blue plums".toCharArray());
         world.restart(JoinWorld.LIMITS.withTimes(Duration.ofSeconds(3), Duration.ofSeconds(60)));
         JoinListener slowOnce = (step, sentence) -> {
             if (step == JoinStep.AUTHENTICATING)
@@ -235,7 +255,7 @@ class JoinTest extends JoinFixture {
         };
         var slow = new JoinerHost(
                 JoinWorld.PEAR, world.clock, world.random, HostDisk.of(data), world.probe, JoinWorld.TIMES, slowOnce);
-        try (Credential password = Credential.password("blue plums".toCharArray())) {
+        try (Credential password = JoinWorld.credential("blue plums".toCharArray())) {
             new JoinClient(data, slow).join(world.options(), password);
         }
         world.assertWhole(data, "after a second login");
@@ -247,8 +267,8 @@ class JoinTest extends JoinFixture {
         Path reinstalled = top.resolve("reinstalled");
         JoinOptions forced = world.forced();
         assertThat(blockers(refused(world.client(reinstalled), forced))).containsExactly(Code.NAME_IN_USE);
-        new PasswordFile(world.directory, HostDisk.of(world.directory), world.random).set("blue plums".toCharArray());
-        try (Credential password = Credential.password("blue plums".toCharArray())) {
+        world.password.set("blue plums".toCharArray());
+        try (Credential password = JoinWorld.credential("blue plums".toCharArray())) {
             world.client(reinstalled).join(forced, password);
         }
         world.assertWhole(reinstalled, "by password");
@@ -256,9 +276,9 @@ class JoinTest extends JoinFixture {
         Path again = top.resolve("again");
         try (JoinToken token = world.tokens.issue(TokenFile.USUAL_LIFE, "pear")) {
             JoinOptions asFig = world.options().withNodeName("fig").withLink(0, LinkParameter.parse("10.77.0.2"));
-            assertThatThrownBy(() -> world.client(again).join(asFig, Credential.token(token)))
+            assertThatThrownBy(() -> world.client(again).join(asFig, JoinWorld.credential(token)))
                     .hasMessageContaining("join with the node name pear");
-            world.client(again).join(world.options(), Credential.token(token));
+            world.client(again).join(world.options(), JoinWorld.credential(token));
         }
         world.assertWhole(again, "by token");
     }
@@ -288,7 +308,7 @@ class JoinTest extends JoinFixture {
 
         FailingDisk counting = new FailingDisk(HostDisk.of(data), Fault.NONE, 0);
         JoinToken token = world.token();
-        world.client(data, counting, JoinWorld.PEAR).join(world.forced(), Credential.token(token));
+        world.client(data, counting, JoinWorld.PEAR).join(world.forced(), JoinWorld.credential(token));
         world.assertWhole(data, "forced");
         assertThat(data.resolve("ringid_1")).doesNotExist();
         assertThat(data.resolve("quorum")).doesNotExist();
@@ -475,15 +495,15 @@ class JoinTest extends JoinFixture {
         JoinToken token = world.token();
         try {
             said.add(String.valueOf(token));
-            said.add(String.valueOf(Credential.token(token)));
+            said.add(String.valueOf(JoinWorld.credential(token)));
             try {
-                world.client(data).join(world.options().withNodeName("apple"), Credential.token(token));
+                world.client(data).join(world.options().withNodeName("apple"), JoinWorld.credential(token));
             } catch (JoinFailure failed) {
                 for (Throwable each = failed; each != null; each = each.getCause()) said.add(each.toString());
                 said.add(failed.found().toString());
             }
             said.add(world.client(data)
-                    .join(world.options(), Credential.token(token))
+                    .join(world.options(), JoinWorld.credential(token))
                     .toString());
         } finally {
             System.setErr(realErr);

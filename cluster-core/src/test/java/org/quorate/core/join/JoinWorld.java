@@ -53,6 +53,9 @@ final class JoinWorld implements AutoCloseable {
             Duration.ofSeconds(60));
     static final JoinLimits LIMITS = JoinLimits.USUAL.withTimes(Duration.ofSeconds(30), Duration.ofSeconds(60));
 
+    /** Hashing at the real cost would take most of the time of a join. */
+    static final int ITERATIONS = 2;
+
     final Path top;
     final Path directory;
     final FakeCluster cluster;
@@ -66,6 +69,11 @@ final class JoinWorld implements AutoCloseable {
     JoinServer server;
     /** The member's tokens, of which there may be one object only. */
     TokenFile tokens;
+
+    PasswordFile password;
+
+    /** Whether the member hashes credentials at the real cost from its next start. */
+    boolean hasRealCost;
 
     JoinWorld(Path top) throws IOException {
         this(top, Clock.systemUTC(), "10.77.0.1");
@@ -101,17 +109,13 @@ final class JoinWorld implements AutoCloseable {
     }
 
     JoinServer start(Disk disk, Admission admission, JoinLimits limits, int port) {
-        tokens = new TokenFile(directory, disk, clock, random);
-        JoinMember member = new JoinMember(
-                directory,
-                APPLE,
-                admission,
-                probes,
-                new PasswordFile(directory, disk, random),
-                tokens,
-                disk,
-                clock,
-                random);
+        tokens = hasRealCost
+                ? new TokenFile(directory, disk, clock, random)
+                : new TokenFile(directory, disk, clock, random, ITERATIONS);
+        password = hasRealCost
+                ? new PasswordFile(directory, disk, random)
+                : new PasswordFile(directory, disk, random, ITERATIONS);
+        JoinMember member = new JoinMember(directory, APPLE, admission, probes, password, tokens, disk, clock, random);
         return JoinServer.start(
                 member, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), limits, threads());
     }
@@ -128,7 +132,15 @@ final class JoinWorld implements AutoCloseable {
     }
 
     Credential credential() {
-        return Credential.token(token());
+        return credential(token());
+    }
+
+    static Credential credential(JoinToken token) {
+        return Credential.token(token, ITERATIONS);
+    }
+
+    static Credential credential(char[] password) {
+        return Credential.password(password, ITERATIONS);
     }
 
     JoinOptions options() {

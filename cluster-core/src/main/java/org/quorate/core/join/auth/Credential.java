@@ -29,15 +29,23 @@ public final class Credential implements AutoCloseable {
      * @throws ClusterException with {@link Code#REFUSED} if the length is invalid
      */
     public static Credential password(char[] password) {
+        return password(password, PasswordFile.ITERATIONS);
+    }
+
+    /** Copies a password for a member that hashes it with {@code leastIterations} or more. */
+    public static Credential password(char[] password, int leastIterations) {
         PasswordFile.check(password);
-        return new Credential(
-                PasswordFile.USER, password.clone(), PasswordFile.ITERATIONS, PasswordFile.MOST_ITERATIONS);
+        return new Credential(PasswordFile.USER, password.clone(), leastIterations, PasswordFile.MOST_ITERATIONS);
     }
 
     /** Copies the secret of a token. The caller closes the token. */
     public static Credential token(JoinToken token) {
-        return new Credential(
-                TokenFile.USER_PREFIX + token.number(), token.secret(), TokenFile.ITERATIONS, TokenFile.ITERATIONS);
+        return token(token, TokenFile.ITERATIONS);
+    }
+
+    /** Copies the secret of a token that the member has hashed with {@code iterations}. */
+    public static Credential token(JoinToken token, int iterations) {
+        return new Credential(TokenFile.USER_PREFIX + token.number(), token.secret(), iterations, iterations);
     }
 
     String user() {

@@ -61,14 +61,25 @@ public final class PasswordFile {
     private final Path file;
     private final DurableFiles disk;
     private final SecureRandom random;
+    private final int iterations;
     private volatile boolean reported;
 
     /** Manages the password of the member in {@code directory}. */
     public PasswordFile(Path directory, Disk disk, SecureRandom random) {
+        this(directory, disk, random, ITERATIONS);
+    }
+
+    /** Hashes new passwords with {@code iterations}. Joining nodes refuse fewer than their {@link Credential} requires. */
+    public PasswordFile(Path directory, Disk disk, SecureRandom random, int iterations) {
         this.directory = directory;
         this.file = directory.resolve(NAME);
         this.disk = new DurableFiles(disk);
         this.random = random;
+        this.iterations = iterations;
+    }
+
+    int iterations() {
+        return iterations;
     }
 
     static void check(char[] password) {
@@ -85,7 +96,7 @@ public final class PasswordFile {
     public synchronized void set(char[] password) {
         check(password);
         FileFormat.check(directory, List.of(NAME));
-        write(Verifier.of(password, ITERATIONS, random), List.of());
+        write(Verifier.of(password, iterations, random), List.of());
     }
 
     private void write(Verifier verifier, List<String> users) {

@@ -47,9 +47,8 @@ public final class ScramAuthenticator {
     public ScramServer challenge(Start start, byte[] binding) {
         Optional<String> token = token(start);
         Verifier verifier = token.isPresent()
-                ? tokens.verifier(token.get())
-                        .orElseGet(() -> Verifier.none(secret, start.user(), TokenFile.ITERATIONS))
-                : password.verifier().orElseGet(() -> Verifier.none(secret, start.user(), PasswordFile.ITERATIONS));
+                ? tokens.verifier(token.get()).orElseGet(() -> Verifier.none(secret, start.user(), tokens.iterations()))
+                : password.verifier().orElseGet(() -> Verifier.none(secret, start.user(), password.iterations()));
         return new ScramServer(verifier, start.user(), start.nonce(), ScramClient.nonce(random), binding);
     }
 }

@@ -52,6 +52,7 @@ public final class TokenFile {
     private final DurableFiles disk;
     private final Clock clock;
     private final SecureRandom random;
+    private final int iterations;
     /** The expiry of each token in {@link System#nanoTime}, which cannot be set back. */
     private final Map<String, Long> endNanos = new HashMap<>();
 
@@ -59,11 +60,21 @@ public final class TokenFile {
 
     /** Manages the tokens of the member in {@code directory}. */
     public TokenFile(Path directory, Disk disk, Clock clock, SecureRandom random) {
+        this(directory, disk, clock, random, ITERATIONS);
+    }
+
+    /** Hashes new tokens with {@code iterations}, which the {@link Credential} of a joining node has to expect. */
+    public TokenFile(Path directory, Disk disk, Clock clock, SecureRandom random, int iterations) {
         this.directory = directory;
         this.file = directory.resolve(NAME);
         this.disk = new DurableFiles(disk);
         this.clock = clock;
         this.random = random;
+        this.iterations = iterations;
+    }
+
+    int iterations() {
+        return iterations;
     }
 
     private record Entry(String number, Instant end, String usedBy, String subject, Verifier verifier) {
@@ -113,7 +124,7 @@ public final class TokenFile {
         JoinToken token = JoinToken.create(random);
         char[] secret = token.secret();
         try {
-            Verifier verifier = Verifier.of(secret, ITERATIONS, random);
+            Verifier verifier = Verifier.of(secret, iterations, random);
             all.add(new Entry(token.number(), clock.instant().plus(life), "", subject, verifier));
         } finally {
             Arrays.fill(secret, '\0');
