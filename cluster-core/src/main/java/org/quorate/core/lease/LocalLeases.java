@@ -294,7 +294,7 @@ final class LocalLeases implements LocalLease.Owner {
         return since;
     }
 
-    /** See {@link org.quorate.core.runtime.NodeLeases#stopHolders}. The leases are renewed meanwhile. */
+    /** See {@link LeaseService#stopHolders}. The leases are renewed meanwhile. */
     void stopHolders(ClusterException why) {
         long since = reject(why);
         List<LocalLease> all = List.copyOf(requests.values());
