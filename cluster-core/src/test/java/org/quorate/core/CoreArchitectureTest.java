@@ -10,6 +10,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -21,6 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.Test;
 import org.quorate.testkit.FileCycles;
 
@@ -226,6 +231,29 @@ class CoreArchitectureTest {
                     return (owner.equals("java.nio.file.Files")
                                     && method.matches("write.*|new.*OutputStream|newBufferedWriter|copy|move|delete.*"))
                             || (owner.equals("java.nio.channels.FileChannel") && method.equals("open"));
+                }))
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyThePackageSystemCreatesThreads() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(CORE + "system")
+                .should()
+                .callCodeUnitWhere(describe("create a thread, or use one of the JDK", call -> {
+                    JavaClass owner = call.getTargetOwner();
+                    List<JavaClass> parameters = call.getTarget().getRawParameterTypes();
+                    if (call.getName().equals(JavaConstructor.CONSTRUCTOR_NAME))
+                        return owner.isAssignableTo(Thread.class)
+                                || owner.isAssignableTo(java.util.Timer.class)
+                                || (owner.getName().matches("java.*(ThreadPoolExecutor|ForkJoinPool)")
+                                        && parameters.stream()
+                                                .noneMatch(each -> each.isEquivalentTo(ThreadFactory.class)));
+                    return owner.isEquivalentTo(Executors.class)
+                            || (owner.isEquivalentTo(CompletableFuture.class)
+                                    && call.getName().endsWith("Async")
+                                    && parameters.stream().noneMatch(each -> each.isEquivalentTo(Executor.class)));
                 }))
                 .check(CLASSES);
     }

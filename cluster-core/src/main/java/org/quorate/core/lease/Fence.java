@@ -48,7 +48,7 @@ final class Fence {
         this.workers = workers;
         this.flight = flight;
         this.wasSuspended = wasSuspended;
-        thread = OwnThread.newThread("cluster-" + node + "-fence", this::run);
+        thread = OwnThread.newThread(OwnThread.name(node, "fence"), this::run);
     }
 
     long validUntilNanos() {

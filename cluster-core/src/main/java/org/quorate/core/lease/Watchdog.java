@@ -42,7 +42,7 @@ final class Watchdog {
 
     /** {@code askForReserve} is answered by {@link #reserved}. */
     Watchdog(NodeId node, Optional<WatchdogDevice> configured, Consumer<Duration> askForReserve) {
-        this.threadName = "cluster-" + node + "-watchdog";
+        this.threadName = OwnThread.name(node, "watchdog");
         this.configured = configured;
         this.askForReserve = askForReserve;
     }
@@ -84,7 +84,7 @@ final class Watchdog {
 
     /** Disarms the watchdog if all its leases are closed. Blocks. */
     void forgetClosed() {
-        if (armed != null) OwnThread.run(threadName, this::disarmIfUnused);
+        if (armed != null) OwnThread.run(threadName + "-disarm", this::disarmIfUnused);
     }
 
     private synchronized void arm(LocalLease lease, WatchdogDevice device) throws IOException, InterruptedException {
@@ -99,7 +99,7 @@ final class Watchdog {
         if (armed == null) {
             isBroken = false;
             Disarming disarming = device.disarming();
-            OwnThread.newThread(threadName, this::feed).start(); // first: an open device must have its thread
+            OwnThread.start(threadName, this::feed); // first: an open device must have its thread
             armed = new Armed(device.open(), device, disarming);
         } else if (guarded.isEmpty()) {
             armed.stream.write(0); // takes back a magic byte

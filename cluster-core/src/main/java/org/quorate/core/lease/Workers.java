@@ -36,7 +36,7 @@ final class Workers implements Executor {
                 5,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                task -> OwnThread.newThread("cluster-" + node + "-holder", task));
+                OwnThread.numbered(OwnThread.name(node, "holder")));
     }
 
     /** Runs {@code task}, and logs what it throws. Throws an {@link OutOfMemoryError} if there is no thread. */

@@ -40,7 +40,7 @@ final class AsyncStart implements Handover.Giver {
     }
 
     private static void onThread(Runnable task) {
-        OwnThread.newThread("cluster-start", task).start();
+        OwnThread.start("cluster-start", task);
     }
 
     @Override

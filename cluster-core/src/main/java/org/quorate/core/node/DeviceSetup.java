@@ -44,12 +44,12 @@ final class DeviceSetup {
         var edit = new ConfEdit.AddDevice(device.options(), options.isForced());
         CompletableFuture<ChangeReport> made = services.changes().addDevice(edit, this::certificates, options);
         return options.isDryRun()
-                ? made.thenApplyAsync(this::preview, DeviceSetup::inBackground)
+                ? made.thenApplyAsync(this::preview, this::inBackground)
                 : made.thenCompose(this::awaitVote);
     }
 
-    private static void inBackground(Runnable task) {
-        OwnThread.newThread("cluster-admin", task).start();
+    private void inBackground(Runnable task) {
+        OwnThread.start(OwnThread.name(node.id(), "device-setup"), task);
     }
 
     private String cluster() {
@@ -102,7 +102,7 @@ final class DeviceSetup {
                                                 .orElse("this node has not reloaded"));
                             return withWarnings(report);
                         },
-                        DeviceSetup::inBackground);
+                        this::inBackground);
     }
 
     private ChangeReport withWarnings(ChangeReport report) {

@@ -45,9 +45,8 @@ final class LeaveOperation {
      */
     CompletableFuture<ChangeReport> begin(ChangeService changes) {
         askOthers(node.runtime().membership(), changes, options)
-                .whenComplete((report, refusal) -> OwnThread.newThread(
-                                "cluster-" + name + "-leave", () -> othersAnswered(report, refusal))
-                        .start());
+                .whenComplete((report, refusal) -> OwnThread.start(
+                        OwnThread.name(node.runtime().id(), "leave"), () -> othersAnswered(report, refusal)));
         return left;
     }
 

@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.CertificateReport;
@@ -34,6 +32,7 @@ import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
+import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +111,7 @@ final class MemberServices implements AutoCloseable {
     private static @Nullable JoinServer open(JoinMember member, InetSocketAddress where, StoredNode stored) {
         try {
             return JoinServer.start(
-                    member, where, JoinLimits.USUAL, threads(stored.self().toString()));
+                    member, where, JoinLimits.USUAL, OwnThread.numbered(OwnThread.name(stored.self(), "join")));
         } catch (ClusterException refused) {
             if (refused.code() != Code.PORT_BUSY) throw refused;
             LOG.warn("node {} does not accept joining nodes: {}", stored.self(), refused.getMessage());
@@ -129,15 +128,6 @@ final class MemberServices implements AutoCloseable {
                     "the data directory " + dataDir + " cannot be used (" + unusable + "); check its permissions",
                     unusable);
         }
-    }
-
-    private static ThreadFactory threads(String node) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, "cluster-" + node + "-join-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     JoinInfo joinInfo() {

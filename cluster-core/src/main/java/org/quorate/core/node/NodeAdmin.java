@@ -86,15 +86,7 @@ final class NodeAdmin implements ClusterAdmin {
 
     /** Runs a task that may block on a thread of its own. */
     private <T> CompletableFuture<T> task(Supplier<T> operation) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        OwnThread.newThread("cluster-admin", () -> {
-                    try {
-                        result.complete(operation.get());
-                    } catch (Throwable refused) {
-                        result.completeExceptionally(refused);
-                    }
-                })
-                .start();
+        CompletableFuture<T> result = OwnThread.call(OwnThread.name(node.id(), "admin"), operation::get);
         return NodeFuture.of(result, node::inCallback);
     }
 

@@ -111,8 +111,8 @@ final class NodeMaintenance implements NodeService {
         if (!environment.canCatchUp()) return;
         ServiceLoop loop =
                 new ServiceLoop("the configuration check of node " + node.name(), () -> closed || isStopped());
-        Thread asking = onThread(
-                "catch-up",
+        Thread asking = OwnThread.newThread(
+                OwnThread.name(node.self(), "catch-up"),
                 () -> loop.run(() -> {
                     boolean isOutdated = outdated.tryAcquire(CATCH_UP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
                     try {
@@ -122,6 +122,7 @@ final class NodeMaintenance implements NodeService {
                         runtime.stop(refused);
                     }
                 }));
+        asking.start();
         catchUpThread = asking;
         if (closed) asking.interrupt();
     }
@@ -146,7 +147,7 @@ final class NodeMaintenance implements NodeService {
     private void removed(String why) {
         removal = why;
         if (!leaving.get())
-            onThread("removed", () -> {
+            OwnThread.start(OwnThread.name(node.self(), "removed"), () -> {
                 retire();
                 runtime.stop(
                         new ClusterException(Code.REMOVED, why + ConfigCatchUp.removedAdvice(environment.dataDir())));
@@ -162,13 +163,6 @@ final class NodeMaintenance implements NodeService {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** Runs {@code task} on a new daemon thread. */
-    private Thread onThread(String role, Runnable task) {
-        Thread thread = OwnThread.newThread("cluster-" + node.name() + "-" + role, task);
-        thread.start();
-        return thread;
     }
 
     @Override

@@ -62,8 +62,7 @@ public record NodeParts(NodeRuntime runtime, StoreService store, LeaseService le
 
     private boolean closeOnOwnThread() {
         try {
-            OwnThread.newThread("cluster-" + runtime.id() + "-close", this::close)
-                    .start();
+            OwnThread.start(OwnThread.name(runtime.id(), "close"), this::close);
             return true;
         } catch (OutOfMemoryError noThread) {
             return false;

@@ -80,7 +80,7 @@ final class RunningArbiter implements Arbiter {
                     name -> running.status().clusters().stream()
                             .anyMatch(each -> each.name().equals(name)));
             ArbiterTokens tokens = new ArbiterTokens(authority, clusters, directory, disk, Clock.systemUTC(), random);
-            setup = JoinServer.start(tokens, forSetup, task -> OwnThread.newThread("arbiter-setup", task));
+            setup = JoinServer.start(tokens, forSetup, OwnThread.numbered("arbiter-setup"));
             started = new RunningArbiter(lock, authority, tokens, votes, setup);
             return started;
         } catch (IOException failed) {
@@ -114,9 +114,7 @@ final class RunningArbiter implements Arbiter {
 
     @Override
     public CompletableFuture<String> createToken(String cluster, Duration validity) {
-        return CompletableFuture.supplyAsync(
-                () -> token(cluster, validity),
-                task -> OwnThread.newThread("arbiter-token", task).start());
+        return OwnThread.call("arbiter-token", () -> token(cluster, validity));
     }
 
     private synchronized String token(String cluster, Duration validity) {

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +30,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ConfigComparison;
 import org.quorate.NodeConfig;
+import org.quorate.NodeId;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
@@ -114,9 +114,14 @@ public final class ChangeService implements AutoCloseable {
                 cluster, files, System::nanoTime, () -> linkProbing.ifPresent(LinkProbing::close), removed);
         this.context = new ConfigChange.Context(cluster, files, keeper, host, random, System::nanoTime, linkTimeout);
         this.changes = new ThreadPoolExecutor(
-                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), threads("changes"));
+                1,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_WAITING),
+                OwnThread.single(threadName("changes")));
         changes.allowCoreThreadTimeOut(true);
-        this.updates = new ScheduledThreadPoolExecutor(1, threads("configuration"));
+        this.updates = new ScheduledThreadPoolExecutor(1, OwnThread.single(threadName("configuration")));
         updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         run(keeper::begin);
         boolean hasBegun = false;
@@ -128,12 +133,8 @@ public final class ChangeService implements AutoCloseable {
         }
     }
 
-    private ThreadFactory threads(String purpose) {
-        return task -> {
-            Thread thread = new Thread(task, "cluster-" + self + "-" + purpose);
-            thread.setDaemon(true);
-            return thread;
-        };
+    private String threadName(String role) {
+        return OwnThread.name(NodeId.of(self), role);
     }
 
     // the files follow the store
@@ -386,16 +387,7 @@ public final class ChangeService implements AutoCloseable {
 
     /** Compares the configuration in use with the stored one and those of the others, within 5 s. */
     public CompletableFuture<ConfigComparison> compare() {
-        CompletableFuture<ConfigComparison> result = new CompletableFuture<>();
-        OwnThread.newThread("cluster-" + self + "-comparison", () -> {
-                    try {
-                        result.complete(new PeerComparison(cluster, files).compare());
-                    } catch (Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-                })
-                .start();
-        return result;
+        return OwnThread.call(threadName("comparison"), () -> new PeerComparison(cluster, files).compare());
     }
 
     /**

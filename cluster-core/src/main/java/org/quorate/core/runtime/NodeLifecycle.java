@@ -111,7 +111,7 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
         boolean started = false;
         try {
             parts.callbacks.prestart();
-            Thread thread = OwnThread.newThread("cluster-" + self + "-life", () -> runLifecycle(isOpen));
+            Thread thread = OwnThread.newThread(OwnThread.name(self, "life"), () -> runLifecycle(isOpen));
             lifecycleThread = thread;
             thread.start();
             started = true;

@@ -44,7 +44,7 @@ final class NodeQuorumHost implements QuorumHost {
 
     @Override
     public Thread newThread(String purpose, Runnable task) {
-        return OwnThread.newThread("cluster-" + settings.self() + "-" + purpose, task);
+        return OwnThread.newThread(OwnThread.name(settings.self(), purpose), task);
     }
 
     @Override

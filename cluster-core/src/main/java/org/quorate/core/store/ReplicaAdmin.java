@@ -17,6 +17,7 @@ import org.quorate.ClusterStore;
 import org.quorate.Commit;
 import org.quorate.ImportOptions;
 import org.quorate.ImportReport;
+import org.quorate.NodeId;
 import org.quorate.StoreAdmin;
 import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
@@ -41,6 +42,7 @@ final class ReplicaAdmin implements StoreAdmin {
     private static final long PAUSE_NANOS = 50_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAdmin.class);
 
+    private final NodeId self;
     private final EventLoop loop;
     private final LocalReplica replica;
     private final TreeHistory history;
@@ -56,12 +58,14 @@ final class ReplicaAdmin implements StoreAdmin {
 
     /** {@code directory} is for the native library of SQLite. */
     ReplicaAdmin(
+            NodeId self,
             EventLoop loop,
             LocalReplica replica,
             TreeHistory history,
             StoreRequests requests,
             Callbacks callbacks,
             Path directory) {
+        this.self = self;
         this.loop = loop;
         this.replica = replica;
         this.history = history;
@@ -200,16 +204,11 @@ final class ReplicaAdmin implements StoreAdmin {
     /** Reads or writes another file on a thread of its own. */
     private <T> CompletableFuture<T> copy(Callable<T> task) {
         CompletableFuture<T> copied = new CompletableFuture<>();
-        OwnThread.newThread("cluster-store-copy", () -> {
-                    try {
-                        T result = task.call();
-                        callbacks.postAlways(() -> copied.complete(result));
-                    } catch (Throwable failed) {
-                        ClusterException why = explain(failed);
-                        callbacks.postAlways(() -> copied.completeExceptionally(why));
-                    }
-                })
-                .start();
+        OwnThread.call(OwnThread.name(self, "store-copy"), task)
+                .whenComplete((result, failed) -> callbacks.postAlways(() -> {
+                    if (failed == null) copied.complete(result);
+                    else copied.completeExceptionally(explain(failed));
+                }));
         return callbacks.future(copied);
     }
 

@@ -57,7 +57,7 @@ final class StorageThread implements AutoCloseable {
                 0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), // the engine limits their number
-                task -> OwnThread.newThread("cluster-" + node + "-store", task),
+                OwnThread.single(OwnThread.name(node, "store")),
                 new ThreadPoolExecutor.DiscardPolicy()); // after the end
         attempts = new ServiceLoop("writing the store of node " + node, () -> isClosed);
     }

@@ -67,7 +67,7 @@ public final class StoreService implements NodeService {
         leases = new LeaseDriver(group, new LeaseEngine(self, session, group.config(), leaseTime), this::accept, clock);
         replica =
                 new LocalReplica(self, group, disk, history, watches, requests, leases, flight, runtime::storeChanged);
-        admin = new ReplicaAdmin(group.loop(), replica, history, requests, callbacks, directory);
+        admin = new ReplicaAdmin(self, group.loop(), replica, history, requests, callbacks, directory);
     }
 
     /** Returns the driver of this node's leases. */

@@ -1,37 +1,76 @@
 package org.quorate.core.system;
 
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.quorate.NodeId;
 
 /**
- * Runs blocking calls of the application on their own threads. So interrupting the caller closes no file or socket in
- * use, and no library leaves thread-local values on the caller's thread, which could keep the class loader of an
- * undeployed application alive. The caller's interrupt flag is preserved.
+ * Creates all threads of this module. They are daemons with the context class loader of their creator, and inherit no
+ * thread-local values. Methods that start one throw an {@link OutOfMemoryError} if the system has none left.
  */
 public final class OwnThread {
     private OwnThread() {}
 
-    /**
-     * Runs {@code task} on a new thread, waits for it, and returns its result or throws its exception. Ignores
-     * interruption.
-     */
-    public static <T> T run(String threadName, Supplier<T> task) {
+    /** Returns the name of the thread of {@code node} that has this role. */
+    public static String name(NodeId node, String role) {
+        return "cluster-" + node + "-" + role;
+    }
+
+    /** Creates a thread without starting it. */
+    public static Thread newThread(String name, Runnable task) {
+        Thread thread = new Thread(null, task, name, 0, false);
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader()); // inherited up to Java 18 only
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Runs {@code task} on a new thread. */
+    public static void start(String name, Runnable task) {
+        newThread(name, task).start();
+    }
+
+    /** Runs {@code task} on a new thread. The future completes there, with its result or with what it has thrown. */
+    public static <T> CompletableFuture<T> call(String name, Callable<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        newThread(threadName, () -> {
-                    try {
-                        result.complete(task.get());
-                    } catch (Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-                })
-                .start();
+        start(name, () -> {
+            try {
+                result.complete(task.call());
+            } catch (Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /** Returns a factory for an executor with one thread. */
+    public static ThreadFactory single(String name) {
+        return task -> newThread(name, task);
+    }
+
+    /** Returns a factory for a pool. It appends {@code -1}, {@code -2} and so on to {@code name}. */
+    public static ThreadFactory numbered(String name) {
+        AtomicLong count = new AtomicLong();
+        return task -> newThread(name + "-" + count.incrementAndGet(), task);
+    }
+
+    /**
+     * Runs a blocking call of the application on a new thread, waits for it, and returns its result or throws its
+     * exception. So interrupting the caller closes no file or socket in use, and no library leaves thread-local values on
+     * the caller's thread, which could keep the class loader of an undeployed application alive. The caller's interrupt
+     * flag is preserved.
+     */
+    public static <T> T run(String name, Supplier<T> task) {
+        CompletableFuture<T> result = call(name, task::get);
         try {
             return result.join(); // keeps the interrupt flag
         } catch (CompletionException failed) {
@@ -39,14 +78,6 @@ public final class OwnThread {
             if (failed.getCause() instanceof Error grave) throw withCaller(grave);
             throw failed;
         }
-    }
-
-    /** Creates a daemon thread with the caller's context class loader and without inherited thread-local values. */
-    public static Thread newThread(String name, Runnable task) {
-        Thread thread = new Thread(null, task, name, 0, false);
-        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader()); // inherited up to Java 18 only
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Appends the caller's stack trace. */

@@ -19,6 +19,7 @@ import org.quorate.core.join.client.MemberConnection.Target;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.system.OwnThread;
 
 /**
  * Requests the current configuration and key for a node that missed a change, with its certificate. Changes nothing on
@@ -52,18 +53,14 @@ public final class RenewClient {
         List<MemberAddress> shuffled = new ArrayList<>(members);
         Collections.shuffle(shuffled);
         CompletableFuture<JoinMessage.Current> answer = new CompletableFuture<>();
-        Thread requester = new Thread(
-                () -> {
-                    try {
-                        JoinMessage.Current current = ask(own, shuffled, port);
-                        if (!answer.complete(current)) current.key().close();
-                    } catch (RuntimeException failed) {
-                        answer.completeExceptionally(failed);
-                    }
-                },
-                "renewal");
-        requester.setDaemon(true);
-        requester.start();
+        OwnThread.start("cluster-renewal", () -> {
+            try {
+                JoinMessage.Current current = ask(own, shuffled, port);
+                if (!answer.complete(current)) current.key().close();
+            } catch (RuntimeException failed) {
+                answer.completeExceptionally(failed);
+            }
+        });
         return await(answer);
     }
 

@@ -24,6 +24,7 @@ import javax.net.ssl.TrustManager;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.system.OwnThread;
 
 /**
  * A connection over TLS 1.3 that carries messages: a length of four bytes, then as many bytes of JSON. Used by one
@@ -116,17 +117,13 @@ public final class JoinConnection implements AutoCloseable {
     }
 
     private static void closeAfter(Socket plain, Duration timeout, CountDownLatch ended) {
-        Thread watch = new Thread(
-                () -> {
-                    try {
-                        if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) plain.close();
-                    } catch (InterruptedException | IOException over) {
-                        // already closed
-                    }
-                },
-                "join-deadline");
-        watch.setDaemon(true);
-        watch.start();
+        OwnThread.start("cluster-join-deadline", () -> {
+            try {
+                if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) plain.close();
+            } catch (InterruptedException | IOException over) {
+                // already closed
+            }
+        });
     }
 
     /**

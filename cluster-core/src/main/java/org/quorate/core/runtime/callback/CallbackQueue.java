@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
+import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.ServiceLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -385,10 +386,12 @@ public final class CallbackQueue implements Callbacks {
     }
 
     private static ThreadPoolExecutor ownThread(NodeId node) {
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "cluster-" + node + "-callbacks");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                OwnThread.single(OwnThread.name(node, "callbacks")));
     }
 }

@@ -92,16 +92,12 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
         this.channel = channel;
         this.group = constructor.apply(this);
         this.engine = new RequestEngine(group.self(), firstNumber);
-        this.threads = threads(group.self() + "-" + name);
+        this.threads = threads(OwnThread.name(group.self().node(), "requests-" + name));
         this.roomListener = () -> submit(new RequestInput.Room());
     }
 
-    private ThreadPoolExecutor threads(String member) {
-        ThreadFactory factory = task -> {
-            Thread thread = new Thread(task, "cluster-" + member);
-            thread.setDaemon(true);
-            return thread;
-        };
+    private ThreadPoolExecutor threads(String threadName) {
+        ThreadFactory factory = OwnThread.numbered(threadName);
         ThreadPoolExecutor threads =
                 new ThreadPoolExecutor(
                         MAX_THREADS, MAX_THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory) {

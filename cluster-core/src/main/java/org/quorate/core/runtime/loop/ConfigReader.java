@@ -23,6 +23,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
+import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.SystemHost;
 import org.quorate.spi.EventLoop;
 import org.quorate.spi.KeyChange;
@@ -109,11 +110,8 @@ public final class ConfigReader {
         } else {
             reading = true;
             ClusterConfig present = configInForce;
-            Thread reader =
-                    new Thread(() -> readBlocking(source.get(), present, loop, then), "cluster-" + self + "-reload");
-            reader.setDaemon(true);
             try {
-                reader.start();
+                OwnThread.start(OwnThread.name(self, "reload"), () -> readBlocking(source.get(), present, loop, then));
             } catch (OutOfMemoryError noThread) {
                 reading = false;
                 then.accept(refused(unreadable("the system has no free thread; try again")));

@@ -30,6 +30,7 @@ import org.quorate.core.files.DirectoryLock;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
+import org.quorate.core.system.OwnThread;
 import org.quorate.internal.StateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -238,11 +239,13 @@ public final class FileStateStore implements StateStore {
     /** Writes with one thread. Unlocks the directory after the last write. */
     private final class Writer extends ThreadPoolExecutor {
         Writer(NodeId node) {
-            super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING_WRITES), task -> {
-                Thread thread = new Thread(task, "cluster-" + node + "-store");
-                thread.setDaemon(true);
-                return thread;
-            });
+            super(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(MAX_WAITING_WRITES),
+                    OwnThread.single(OwnThread.name(node, "state")));
         }
 
         @Override

@@ -191,8 +191,7 @@ final class OpenFiles {
             }
         };
         try {
-            OwnThread.newThread(Thread.currentThread().getName() + "-checkpoint", transaction)
-                    .start();
+            OwnThread.start(Thread.currentThread().getName() + "-checkpoint", transaction);
         } catch (OutOfMemoryError noThread) {
             transaction.run();
         }

@@ -45,8 +45,7 @@ final class LocalNodes {
 
     /** Returns the names of the threads of running nodes. */
     static List<String> threads() {
-        Set<String> kinds =
-                Set.of("cluster", "knet", "join-deadline", "netty", "globalEventExecutor", "threadDeathWatcher");
+        Set<String> kinds = Set.of("cluster", "knet", "netty", "globalEventExecutor", "threadDeathWatcher");
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(Thread::isAlive)
                 .map(Thread::getName)

@@ -32,6 +32,6 @@ class SearchForNewsTest {
 
     private static boolean isSearching() {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().equals("cluster-plum-catch-up"));
+                .anyMatch(thread -> thread.getName().equals("cluster-2-catch-up"));
     }
 }

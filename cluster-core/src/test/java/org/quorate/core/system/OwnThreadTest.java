@@ -1,0 +1,48 @@
+package org.quorate.core.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import org.junit.jupiter.api.Test;
+import org.quorate.NodeId;
+
+class OwnThreadTest {
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    @Test
+    void aTaskRunsOnADaemonWithItsNameAndWithoutTheCallersValues() {
+        InheritableThreadLocal<String> value = new InheritableThreadLocal<>();
+        value.set("of the caller");
+        try {
+            assertThat(OwnThread.call(OwnThread.name(NodeId.of(7), "test"), () -> {
+                        Thread own = Thread.currentThread();
+                        return own.getName() + " " + own.isDaemon() + " " + value.get();
+                    }))
+                    .succeedsWithin(LONG)
+                    .isEqualTo("cluster-7-test true null");
+        } finally {
+            value.remove();
+        }
+    }
+
+    @Test
+    void anErrorFailsTheFuture() {
+        Error error = new StackOverflowError();
+        assertThat(OwnThread.call("test", () -> {
+                            throw error;
+                        })
+                        .handle((result, failure) -> failure))
+                .succeedsWithin(LONG)
+                .isSameAs(error);
+    }
+
+    @Test
+    void theThreadsOfAPoolHaveDifferentNames() {
+        ThreadFactory pool = OwnThread.numbered("pool");
+        assertThat(List.of(pool.newThread(() -> {}), pool.newThread(() -> {})))
+                .map(Thread::getName)
+                .containsExactly("pool-1", "pool-2");
+    }
+}
