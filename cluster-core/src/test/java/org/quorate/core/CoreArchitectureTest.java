@@ -216,7 +216,10 @@ class CoreArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Except for the ring id and the quorum state, which have to be written when no file can be opened. */
+    /**
+     * Except for the ring id and the quorum state, which have to be written when no file can be opened, and for the
+     * temporary copy of a database that is imported.
+     */
     @Test
     void onlyThePackageFilesWritesFiles() {
         noClasses()
@@ -224,6 +227,8 @@ class CoreArchitectureTest {
                 .resideOutsideOfPackage(CORE + "files")
                 .and()
                 .doNotHaveSimpleName("StateSlots")
+                .and()
+                .doNotHaveSimpleName("ForeignFile")
                 .should()
                 .callMethodWhere(describe("write a file", call -> {
                     String owner = call.getTargetOwner().getName();

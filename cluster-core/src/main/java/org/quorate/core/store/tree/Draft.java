@@ -2,14 +2,8 @@ package org.quorate.core.store.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -40,37 +34,46 @@ public final class Draft {
      */
     record Entry(String path, byte @Nullable [] value) {}
 
-    private final DataInputStream in;
+    private final Iterator<byte[]> pieces;
+    private ByteBuffer piece = ByteBuffer.allocate(0);
     /** The directory of the import and those below it that are open, each with a slash at its end. */
     private final List<String> directories = new ArrayList<>();
 
     /** Reads pieces whose entries go into {@code directory}. */
     Draft(List<byte[]> pieces, String directory) {
-        List<InputStream> streams = new ArrayList<>();
-        for (byte[] piece : pieces) streams.add(new ByteArrayInputStream(piece));
-        in = new DataInputStream(new SequenceInputStream(Collections.enumeration(streams)));
+        this.pieces = pieces.iterator();
         directories.add(directory.isEmpty() ? "" : directory + "/");
     }
 
     /** Returns the next entry; empty if there is none, or if it is malformed. */
     Optional<Entry> next() {
-        try {
-            int depth = in.readUnsignedByte();
-            byte[] name = new byte[in.readUnsignedByte()];
-            int length = Integer.reverseBytes(in.readInt());
-            if (depth >= directories.size() || length < DIRECTORY || length > Transaction.MAX_VALUE_BYTES)
-                return Optional.empty();
-            in.readFully(name);
-            byte[] value = length == DIRECTORY ? null : new byte[length];
-            if (value != null) in.readFully(value);
-            String path = directories.get(depth) + new String(name, UTF_8);
-            if (!StorePath.isValid(path)) return Optional.empty();
-            directories.subList(depth + 1, directories.size()).clear();
-            if (value == null) directories.add(path + "/");
-            return Optional.of(new Entry(path, value));
-        } catch (IOException ended) {
+        byte[] headerBytes = new byte[HEADER_BYTES];
+        if (!fill(headerBytes)) return Optional.empty();
+        ByteBuffer header = Fields.wrap(headerBytes);
+        int depth = Byte.toUnsignedInt(header.get());
+        byte[] name = new byte[Byte.toUnsignedInt(header.get())];
+        int length = header.getInt();
+        if (depth >= directories.size() || length < DIRECTORY || length > Transaction.MAX_VALUE_BYTES)
             return Optional.empty();
+        byte[] value = length == DIRECTORY ? null : new byte[length];
+        if (!fill(name) || (value != null && !fill(value))) return Optional.empty();
+        String path = directories.get(depth) + new String(name, UTF_8);
+        if (!StorePath.isValid(path)) return Optional.empty();
+        directories.subList(depth + 1, directories.size()).clear();
+        if (value == null) directories.add(path + "/");
+        return Optional.of(new Entry(path, value));
+    }
+
+    /** Reads the next bytes. Returns false if the pieces end before {@code target} is full. */
+    private boolean fill(byte[] target) {
+        for (int done = 0; done < target.length; ) {
+            if (!piece.hasRemaining() && !pieces.hasNext()) return false;
+            if (!piece.hasRemaining()) piece = ByteBuffer.wrap(pieces.next());
+            int length = Math.min(piece.remaining(), target.length - done);
+            piece.get(target, done, length);
+            done += length;
         }
+        return true;
     }
 
     /** Passes the pieces for all entries of {@code content} to {@code out}, in their order. */
@@ -80,7 +83,7 @@ public final class Draft {
             TreeEntry entry = all.next();
             byte[] name = entry.inode().name;
             byte[] header = Fields.allocate(HEADER_BYTES)
-                    .put((byte) (TreeEdit.names(entry.path()) - 1))
+                    .put((byte) entry.path().chars().filter(each -> each == '/').count())
                     .put((byte) name.length)
                     .putInt(entry.isDirectory() ? DIRECTORY : entry.size())
                     .array();

@@ -374,7 +374,7 @@ public final class TreeEdit {
         return path.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    static int names(String path) {
+    private static int names(String path) {
         return 1 + (int) path.chars().filter(each -> each == '/').count();
     }
 
