@@ -167,7 +167,7 @@ class GroupsOfNodesTest {
         all.forEach(each -> assertThat(each.wrong).isEmpty());
         assertThat(elsewhere.heard).hasSize(1);
         assertThat(counter(1, "groups.members")).isEqualTo(2);
-        assertThat(counter(2, "groups.known-members")).isEqualTo(4 + 2); // each node has one for its attributes
+        assertThat(counter(2, "groups.known-members")).isEqualTo(4 + 2 * 2); // attributes and versions
     }
 
     @Test
