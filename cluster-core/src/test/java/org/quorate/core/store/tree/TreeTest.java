@@ -2,6 +2,7 @@ package org.quorate.core.store.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,10 +82,12 @@ class TreeTest {
     }
 
     @Test
-    void findsNothingAtInvalidPaths() {
+    void findsNothingAtInvalidPathsAndRefusesMisspeltOnes() {
         apply(BEGIN.put("a/b", "1"));
-        for (String path : List.of("", "/", "/a", "a/", "a//b", "a/b/", "a/b/c", "a/bc", "a/", "b"))
+        for (String path : List.of("", "a/b/c", "a/bc", "a/", "b"))
             assertThat(tree.get(path)).as(path).isEmpty();
+        for (String path : List.of("/", "/a", "a/", "a//b", "a/b/"))
+            assertThatThrownBy(() -> tree.get(path), path).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
