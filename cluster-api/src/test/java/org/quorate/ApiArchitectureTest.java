@@ -1,6 +1,8 @@
 package org.quorate;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -19,6 +21,21 @@ class ApiArchitectureTest {
             circle(QuorumProvider.class, "QuorumProvider", "RuleProvider"),
             circle(TransportSettings.class, "SettingsCheck", "TransportSettings"));
 
+    /** The main code. Tests and the test kit are in other directories. */
+    private static JavaClasses api() {
+        return new ClassFileImporter()
+                .importUrl(ClusterManager.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation())
+                .that(resideInAnyPackage(
+                        "org.quorate",
+                        "org.quorate.spi",
+                        "org.quorate.engine",
+                        "org.quorate.internal",
+                        "org.quorate.micrometer"));
+    }
+
     private static List<String> circle(Class<?> member, String... files) {
         return Stream.of(files)
                 .map(each -> member.getPackageName() + "." + each)
@@ -31,5 +48,26 @@ class ApiArchitectureTest {
                 .importPackages("org.quorate")
                 .that(resideInAnyPackage("org.quorate", "org.quorate.spi", "org.quorate.engine"));
         assertThat(FileCycles.in(api)).containsExactlyInAnyOrderElementsOf(ALLOWED_CIRCLES);
+    }
+
+    @Test
+    void onlyTheMetricsUseAnotherLibrary() {
+        classes()
+                .that()
+                .resideOutsideOfPackage("org.quorate.micrometer")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage("org.quorate..", "java..", "javax..", "org.jspecify..")
+                .check(api());
+    }
+
+    @Test
+    void theApiKnowsNoImplementation() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "org.quorate.core..", "org.quorate.knet..", "org.quorate.quorum..", "org.quorate.testing..")
+                .check(api());
     }
 }

@@ -2,6 +2,7 @@ package org.quorate.core;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,11 +28,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.Test;
+import org.quorate.ClusterManager;
+import org.quorate.core.lease.LeaseService;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
+import org.quorate.core.store.StoreService;
 import org.quorate.testkit.FileCycles;
 
 /** The rules for the packages of this module, as {@code docs/ARCHITECTURE.md} draws them. */
 class CoreArchitectureTest {
     private static final String CORE = "org.quorate.core.";
+    private static final String RUNTIME = CORE + "runtime";
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -160,6 +167,64 @@ class CoreArchitectureTest {
                 .should()
                 .notDependOnEachOther()
                 .check(CLASSES);
+    }
+
+    @Test
+    void thePackagesOfTheRuntimePointDownwards() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("runtime")
+                .definedBy(RUNTIME)
+                .layer("group")
+                .definedBy(RUNTIME + ".group")
+                .layer("loop")
+                .definedBy(RUNTIME + ".loop")
+                .layer("base")
+                .definedBy(RUNTIME + ".callback", RUNTIME + ".status", RUNTIME + ".state", RUNTIME + ".jfr")
+                .whereLayer("runtime")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("group")
+                .mayOnlyBeAccessedByLayers("runtime")
+                .whereLayer("loop")
+                .mayOnlyBeAccessedByLayers("runtime", "group")
+                .check(CLASSES);
+    }
+
+    @Test
+    void nothingBelowNodeKnowsTheWholeNode() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(CORE + "node")
+                .should()
+                .dependOnClassesThat()
+                .areAssignableTo(ClusterManager.class)
+                .check(CLASSES);
+        assertThat(CLASSES.that(JavaClass.Predicates.assignableTo(ClusterManager.class)))
+                .map(JavaClass::getSimpleName)
+                .containsExactly("EmbeddedClusterManager");
+    }
+
+    /** The parts inside the store and the leases get what they need, not the runtime. */
+    @Test
+    void onlyTheOwnerOfAServiceKnowsTheRuntime() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(CORE + "node", RUNTIME)
+                .and()
+                .doNotImplement(NodeService.class)
+                .should()
+                .dependOnClassesThat()
+                .areAssignableTo(NodeRuntime.class)
+                .check(CLASSES);
+    }
+
+    @Test
+    void onePlaceBuildsANode() {
+        for (Class<?> part : List.of(NodeRuntime.class, StoreService.class, LeaseService.class))
+            assertThat(CLASSES.get(part).getConstructorCallsToSelf())
+                    .map(call -> call.getOriginOwner().getSimpleName())
+                    .filteredOn(caller -> !caller.equals(part.getSimpleName()))
+                    .containsExactly("NodeParts");
     }
 
     @Test
