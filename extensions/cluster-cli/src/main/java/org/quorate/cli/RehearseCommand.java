@@ -1,7 +1,10 @@
 package org.quorate.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.Callable;
@@ -9,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
@@ -23,6 +27,7 @@ import org.quorate.cli.scratch.LoopbackTransport;
 import org.quorate.cli.scratch.TemporaryDirectory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * {@code quorate rehearse}: does on the loopback interface what an agent does in its first seconds. After a build, the
@@ -33,15 +38,28 @@ final class RehearseCommand implements Callable<Integer> {
     private static final int MESSAGES = 2000;
     private static final long TIMEOUT_SECONDS = 30;
 
+    @Option(names = "--keep-sqlite", paramLabel = "DIR", description = "leave SQLite's native library here")
+    private @Nullable Path libraries;
+
     @Override
     public Integer call() throws Exception {
+        if (libraries != null) System.setProperty("org.sqlite.tmpdir", libraries.toString());
         new CommandLine(new AgentCommand()).parseArgs("--conf", "corosync.conf");
         int[] ports = LoopbackTransport.freePorts(2);
         try (TemporaryDirectory directory = TemporaryDirectory.create("quorate-rehearsal");
                 EventLog events = new EventLog(new PrintWriter(Writer.nullWriter()), Clock.systemUTC())) {
             int exitCode = runAgent(directory.path().resolve("agent"), ports[0], events);
+            if (libraries != null) keepSqlite(libraries);
             runPair(directory.path(), ports);
             return exitCode;
+        }
+    }
+
+    /** The driver has unpacked the library that fits this host, under a random name, and deletes it at the end. */
+    private static void keepSqlite(Path directory) throws IOException {
+        String name = System.mapLibraryName("sqlitejdbc");
+        try (DirectoryStream<Path> unpacked = Files.newDirectoryStream(directory, "*-" + name)) {
+            for (Path library : unpacked) Files.move(library, directory.resolve(name));
         }
     }
 

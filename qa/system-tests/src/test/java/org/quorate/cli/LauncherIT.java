@@ -75,6 +75,7 @@ class LauncherIT {
                 .redirectOutput(folder.resolve("output").toFile());
         builder.command().addAll(List.of(words));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("QUORATE_CLASS_ARCHIVE", "wait");
         builder.environment().put("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=classes -Djava.io.tmpdir=" + folder);
         Process process = builder.start();
         processes.add(process);

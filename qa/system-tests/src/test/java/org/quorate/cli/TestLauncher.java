@@ -31,7 +31,10 @@ public final class TestLauncher {
                         + Main.class.getName() + " \"$@\"");
     }
 
-    /** Copies the real launcher to a directory, beside a jar that refers to the classes of this JVM. */
+    /**
+     * Copies the real launcher to a directory, beside a jar that refers to the classes of this JVM. Without its part
+     * {@code quorate-cache}, it does not spend ten seconds on an archive of classes.
+     */
     static Path install(Path directory) throws IOException {
         for (String name : List.of("quorate", "quorate-lock", "jvm.options"))
             Files.copy(Project.EXAMPLES.resolve(name), directory.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
@@ -46,12 +49,8 @@ public final class TestLauncher {
                                 .collect(Collectors.joining(" ")));
         Path jar = Files.createDirectory(directory.resolve("target")).resolve("examples-0.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
-        // This Java does not spend ten seconds on an archive of classes.
         Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
-        writeScript(
-                java,
-                "case \"$*\" in *rehearse | *-Xshare:dump*) exit ;; esac\nexec '"
-                        + Path.of(System.getProperty("java.home"), "bin", "java") + "' \"$@\"");
+        writeScript(java, "exec '" + Path.of(System.getProperty("java.home"), "bin", "java") + "' \"$@\"");
         return directory.resolve("quorate");
     }
 

@@ -80,8 +80,9 @@ enum Side {
 
     /** Lets the launcher build its jar and its archive, which it does once. */
     static void prepare() throws IOException, InterruptedException {
-        new ProcessBuilder(LAUNCHER.toString(), "--version")
-                .inheritIO()
+        ProcessBuilder builder = new ProcessBuilder(LAUNCHER.toString(), "--version");
+        builder.environment().put("QUORATE_CLASS_ARCHIVE", "wait");
+        builder.inheritIO()
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .waitFor();
