@@ -10,7 +10,11 @@
 
   <artifactId>cluster-cli</artifactId>
   <name>Quorate: command line</name>
-  <description>The command quorate.</description>
+  <description>The command quorate, and the archive that installs it.</description>
+
+  <properties>
+    <archive.phase>package</archive.phase>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -105,6 +109,62 @@
           </archive>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.1</version>
+        <executions>
+          <execution>
+            <id>completion</id>
+            <phase>${archive.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>org.quorate.cli.Completion</argument>
+                <argument>${project.build.directory}/completion</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>3.7.1</version>
+        <executions>
+          <execution>
+            <id>archive</id>
+            <phase>${archive.phase}</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/archive/assembly.xml</descriptor>
+              </descriptors>
+              <finalName>quorate-${project.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- the first build of examples/quorate needs no archive, nor the plug-ins that make it -->
+      <id>launcher</id>
+      <properties>
+        <archive.phase>none</archive.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

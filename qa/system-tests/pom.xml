@@ -105,7 +105,10 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <test>LauncherIT</test>
+              <test>LauncherIT,ArchiveIT</test>
+              <systemPropertyVariables>
+                <quorate.version>${project.version}</quorate.version>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

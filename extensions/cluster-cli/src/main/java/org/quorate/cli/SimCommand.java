@@ -71,7 +71,8 @@ final class SimCommand extends QuorateCommand implements Callable<Integer> {
 
         ToolProvider tool = ToolProvider.findFirst(TOOL)
                 .orElseThrow(() -> new CliFailure(
-                        "this build does not contain the simulator; delete examples/target and run the command again"));
+                        "the simulator is not in the archive; run 'examples/quorate sim' in a checkout of Quorate."
+                                + " If you did, delete examples/target and run the command again"));
         List<String> args = new ArrayList<>();
         pass(args, "--seed", seed);
         pass(args, "--seeds", seeds);
