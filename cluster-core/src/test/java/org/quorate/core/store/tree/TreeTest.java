@@ -84,7 +84,7 @@ class TreeTest {
     @Test
     void findsNothingAtInvalidPathsAndRefusesMisspeltOnes() {
         apply(BEGIN.put("a/b", "1"));
-        for (String path : List.of("", "a/b/c", "a/bc", "a/", "b"))
+        for (String path : List.of("", "a/b/c", "a/bc", "b"))
             assertThat(tree.get(path)).as(path).isEmpty();
         for (String path : List.of("/", "/a", "a/", "a//b", "a/b/"))
             assertThatThrownBy(() -> tree.get(path), path).isInstanceOf(IllegalArgumentException.class);
