@@ -24,11 +24,11 @@ public final class Console implements AutoCloseable {
     }
 
     public static Builder on(ClusterManager node) {
-        return new Builder(org.quorate.console.Console.on(node));
+        return new Builder(org.quorate.console.Console.on(node).untilClosed());
     }
 
     public static Builder on(Agent agent) {
-        return new Builder(org.quorate.console.Console.on(agent.delegate()));
+        return new Builder(org.quorate.console.Console.on(agent.delegate()).untilClosed());
     }
 
     public URI loginLink(Role role) {

@@ -27,7 +27,6 @@ import org.quorate.agent.command.LockedJob;
 import org.quorate.agent.command.Setup;
 import org.quorate.agent.command.SupportBundle;
 import org.quorate.agent.json.JsonObject;
-import org.quorate.agent.report.NodeReport;
 import org.quorate.agent.report.StatusJson;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.agent.socket.AdminRequest;
@@ -40,7 +39,7 @@ import org.quorate.agent.socket.Failures;
  */
 public final class Agent {
     /** How long a client may take for each step; see {@link AdminSocket#open}. */
-    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
     /** How long to wait for a node that is still starting when the agent stops. */
     private static final long START_SECONDS = 5;
 
@@ -153,15 +152,7 @@ public final class Agent {
 
     /** Collects files that help to explain a problem. */
     private void support(AdminRequest request) {
-        CompletableFuture<SupportBundle> bundle =
-                CompletableFuture.supplyAsync(() -> new SupportBundle(dataDir, confFile()).agent(events.recent()));
-        CompletableFuture<NodeReport> status = node.isDone()
-                ? node.thenCompose(NodeReport::of)
-                : CompletableFuture.failedFuture(new AdminException("the node is starting"));
-        request.answer(
-                bundle.thenCompose(files ->
-                        status.handle((found, failure) -> failure == null ? files.node(found) : files.noNode(failure))),
-                files -> new JsonObject().put("files", files.files()));
+        SupportBundle.answer(request, node, dataDir, confFile(), events::recent);
     }
 
     private Path confFile() {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -30,13 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The web console of one node. Thread-safe.
+ * The web console of one node. It ends when the node stops, and keeps no JVM alive. Thread-safe.
  *
  * <pre>{@code
- * try (Console console = Console.on(node).start()) {
- *     System.out.println(console.loginLink(Role.ADMIN));
- *     node.whenClosed().join();
- * }
+ * Console console = Console.on(node).start();
+ * System.out.println(console.loginLink(Role.ADMIN));
  * }</pre>
  */
 public final class Console implements AutoCloseable {
@@ -45,10 +44,14 @@ public final class Console implements AutoCloseable {
     /** A request holds a thread while it is being sent, and an event stream while it is open. */
     private static final int MAX_THREADS = 64;
 
+    /** How long the console outlives a node that it has made leave, so that the page can show the result. */
+    private static final long FAREWELL_SECONDS = 3;
+
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
 
     private final Sessions sessions;
     private final LiveData live;
+    private final Operations operations;
     private final String base;
     private final Optional<String> fingerprint;
     private final Runnable stopServing;
@@ -62,7 +65,7 @@ public final class Console implements AutoCloseable {
                 + server.getAddress().getPort() + path;
         this.sessions = new Sessions(Clock.systemUTC(), settings.password);
         this.live = new LiveData(settings.commands::node);
-        Operations operations = new Operations(settings.commands, live, settings.audit);
+        this.operations = new Operations(settings.commands, live, settings.audit);
         List<Route> routes = new Routes(operations, live).all();
         server.createContext(path, new HttpAdapter(new ConsoleApi(routes, sessions, live, settings.hostNames)));
         live.start();
@@ -70,12 +73,12 @@ public final class Console implements AutoCloseable {
 
     /** Returns a builder of the console of a running node. Changes are logged with SLF4J. */
     public static Builder on(ClusterManager node) {
-        return new Builder(AgentCommands.of(node), change -> LOG.info("console: {}", change));
+        return new Builder(AgentCommands.of(node), change -> LOG.info("console: {}", change), Optional.of(node));
     }
 
-    /** Returns a builder of the console of an agent, which can also create and join clusters. */
+    /** Returns a builder of the console of an agent, which can also create and join clusters. It runs until it is closed. */
     public static Builder on(Agent agent) {
-        return new Builder(agent.commands(), change -> agent.events().event("console", change));
+        return new Builder(agent.commands(), change -> agent.events().event("console", change), Optional.empty());
     }
 
     /** Returns a secret link that logs in once, within five minutes. Only the newest 64 links are valid. */
@@ -96,6 +99,16 @@ public final class Console implements AutoCloseable {
         stopServing.run();
     }
 
+    private Console endingWith(Optional<ClusterManager> node) {
+        node.ifPresent(running -> AgentCommands.then(running.whenClosed(), (closed, failure) -> {
+            if (operations.hasTriedToLeave())
+                CompletableFuture.delayedExecutor(FAREWELL_SECONDS, TimeUnit.SECONDS)
+                        .execute(this::close);
+            else close();
+        }));
+        return this;
+    }
+
     /** Starts a console. Not thread-safe. */
     public static final class Builder {
         private final AgentCommands commands;
@@ -105,8 +118,11 @@ public final class Console implements AutoCloseable {
         private OptionalInt port = OptionalInt.empty();
         private Optional<Password> password = Optional.empty();
         private Optional<ServerCertificate> certificate = Optional.empty();
+        private Optional<ClusterManager> endsWith;
+        private boolean isDaemon = true;
 
-        private Builder(AgentCommands commands, Consumer<JsonObject> audit) {
+        private Builder(AgentCommands commands, Consumer<JsonObject> audit, Optional<ClusterManager> endsWith) {
+            this.endsWith = endsWith;
             this.commands = commands;
             this.audit = audit;
         }
@@ -143,6 +159,16 @@ public final class Console implements AutoCloseable {
         }
 
         /**
+         * Lets the console run, and its own server keep the JVM alive, until it is closed. After the node has stopped,
+         * it shows why.
+         */
+        public Builder untilClosed() {
+            endsWith = Optional.empty();
+            isDaemon = false;
+            return this;
+        }
+
+        /**
          * Starts the console on a server of its own.
          *
          * @throws IOException if the port cannot be used
@@ -154,19 +180,22 @@ public final class Console implements AutoCloseable {
             System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
             HttpServer server = newServer();
             ExecutorService threads = new ThreadPoolExecutor(
-                    0,
-                    MAX_THREADS,
-                    30,
-                    TimeUnit.SECONDS,
-                    new SynchronousQueue<>(),
-                    task -> new Thread(task, "console-http"));
+                    0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), Daemons.named("console-http"));
             server.setExecutor(threads);
             Console console = new Console(this, server, "/", () -> {
                 threads.shutdownNow();
                 server.stop(0);
             });
-            server.start();
-            return console;
+            // The server's thread is a daemon if the one that starts it is.
+            if (isDaemon)
+                CompletableFuture.runAsync(
+                                server::start,
+                                task -> Daemons.named("console-start")
+                                        .newThread(task)
+                                        .start())
+                        .join();
+            else server.start();
+            return console.endingWith(endsWith);
         }
 
         /**
@@ -179,7 +208,7 @@ public final class Console implements AutoCloseable {
         public Console mount(HttpServer server, String path) {
             if (!path.endsWith("/")) throw new IllegalArgumentException("the path " + path + " must end with a slash");
             checkExposure(server.getAddress().getAddress(), server instanceof HttpsServer);
-            return new Console(this, server, path, () -> server.removeContext(path));
+            return new Console(this, server, path, () -> server.removeContext(path)).endingWith(endsWith);
         }
 
         private void checkExposure(InetAddress local, boolean hasTls) {

@@ -39,8 +39,8 @@ final class LiveData implements AutoCloseable {
     private final History hour = new History(5);
     private final History day = new History(120);
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
-    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, task -> new Thread(task, "console-live"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService thread =
+            new ScheduledThreadPoolExecutor(1, Daemons.named("console-live"), new ThreadPoolExecutor.DiscardPolicy());
 
     // confined to the thread
     private @Nullable ClusterManager observed;

@@ -32,6 +32,7 @@ final class Operations {
     private final Consumer<JsonObject> audit;
     private final List<JsonObject> kept = new ArrayList<>(); // guarded by this, like its elements
     private long lastId;
+    private volatile boolean hasTriedToLeave;
 
     Operations(AgentCommands commands, LiveData live, Consumer<JsonObject> audit) {
         this.commands = commands;
@@ -62,6 +63,7 @@ final class Operations {
         AgentCommands.check(command, call.fields());
         JsonObject operation = new JsonObject().put("title", title(title, call));
         String id = add(operation);
+        if (command.equals("leave")) hasTriedToLeave = true;
         logged(command, title, call, line -> progress(operation, line)).whenComplete((report, failure) -> {
             end(
                     operation,
@@ -71,6 +73,11 @@ final class Operations {
         });
         String root = "../".repeat(call.request().path().split("/", -1).length - 2);
         return Response.json(202, json(id)).with("Location", root + "api/v1/operations/" + id);
+    }
+
+    /** Returns whether a user has asked the node to leave, and so may wait for the result when it stops. */
+    boolean hasTriedToLeave() {
+        return hasTriedToLeave;
     }
 
     /** Refuses a misspelt request for a dry run, which would otherwise make the change. */

@@ -27,6 +27,7 @@ class DocumentedCodeTest {
             import java.time.Duration;
             import java.util.*;
             import org.quorate.*;
+            import org.quorate.agent.EmbeddedAgent;
             import org.quorate.console.*;
             import org.quorate.testing.TestCluster;
 
@@ -47,6 +48,7 @@ class DocumentedCodeTest {
                 "docs/getting-started.md",
                 "docs/operating.md",
                 "docs/store.md",
+                "docs/agent.md",
                 "docs/console.md",
                 "docs/quorum-device.md"
             })

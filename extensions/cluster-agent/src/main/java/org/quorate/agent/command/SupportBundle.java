@@ -16,14 +16,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.LinksText;
 import org.quorate.agent.report.NodeReport;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.AdminRequest;
 import org.quorate.agent.socket.Failures;
 
 /** Collects text files that help to explain a problem. Never reads a key, certificate, password or token. */
@@ -60,8 +65,31 @@ public final class SupportBundle {
                 SupportBundle.class.getPackage().getImplementationVersion(), "(not packaged)");
     }
 
+    /**
+     * Answers {@code request} with the files of this process. Does not block.
+     *
+     * @param node incomplete while it is starting, failed while there is no cluster
+     * @param events returns the recent events
+     */
+    public static void answer(
+            AdminRequest request,
+            CompletableFuture<ClusterManager> node,
+            Path dataDir,
+            Path conf,
+            Supplier<List<String>> events) {
+        CompletableFuture<SupportBundle> bundle =
+                CompletableFuture.supplyAsync(() -> new SupportBundle(dataDir, conf).agent(events.get()));
+        CompletableFuture<NodeReport> status = node.isDone()
+                ? node.thenCompose(NodeReport::of)
+                : CompletableFuture.failedFuture(new AdminException("the node is starting"));
+        request.answer(
+                bundle.thenCompose(files ->
+                        status.handle((found, failure) -> failure == null ? files.node(found) : files.noNode(failure))),
+                files -> new JsonObject().put("files", files.files()));
+    }
+
     /** Adds the events and threads of an agent. */
-    public SupportBundle agent(List<String> events) {
+    private SupportBundle agent(List<String> events) {
         files.put("events.json", events.stream().map(line -> line + "\n").collect(Collectors.joining()));
         StringBuilder threads = new StringBuilder();
         Thread.getAllStackTraces().forEach((thread, frames) -> {
@@ -74,7 +102,7 @@ public final class SupportBundle {
     }
 
     /** Adds the status of a node. */
-    public SupportBundle node(NodeReport report) {
+    private SupportBundle node(NodeReport report) {
         ClusterStatus status = report.cluster();
         files.put("status.txt", report.text(ZoneOffset.UTC));
         files.put("status.json", report.json() + "\n");
@@ -84,7 +112,7 @@ public final class SupportBundle {
     }
 
     /** Adds the reason why there is no status. */
-    public SupportBundle noNode(Throwable reason) {
+    private SupportBundle noNode(Throwable reason) {
         files.put("status.txt", Failures.message(reason) + "\n");
         return this;
     }

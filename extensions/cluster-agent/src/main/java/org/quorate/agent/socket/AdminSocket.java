@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -59,6 +60,7 @@ public final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<AdminSession> sessions = new ArrayList<>();
     private final AtomicInteger keptOpen = new AtomicInteger();
+    private final AtomicBoolean hasFile = new AtomicBoolean(true);
     private volatile boolean closing;
 
     private AdminSocket(
@@ -144,6 +146,15 @@ public final class AdminSocket implements AutoCloseable, AdminSession.Owner {
             thread.join(TimeUnit.SECONDS.toMillis(2));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Removes the file, so that no more clients connect. Only once: later it may be another agent's. Thread-safe. */
+    public void removeFile() {
+        try {
+            if (hasFile.getAndSet(false)) Files.deleteIfExists(path);
+        } catch (IOException e) {
+            LOG.warn("could not remove the admin socket {}", path, e);
         }
     }
 
@@ -281,8 +292,8 @@ public final class AdminSocket implements AutoCloseable, AdminSession.Owner {
     }
 
     private void release() {
+        removeFile();
         try {
-            Files.deleteIfExists(path);
             for (AdminSession session : List.copyOf(sessions)) session.end();
             server.close();
             selector.close();

@@ -43,6 +43,7 @@ class ApiCompatibilityTest {
             "org.quorate.spi.contract.LinkTransportContract",
             "org.quorate.spi.contract.QuorumProviderContract",
             "org.quorate.spi.contract.TransportKeysContract",
+            "org.quorate.agent.EmbeddedAgent",
             "org.quorate.console.Console",
             "org.quorate.console.Role",
             "org.quorate.examples.console.Console",
