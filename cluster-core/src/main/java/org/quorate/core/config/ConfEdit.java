@@ -145,12 +145,4 @@ public sealed interface ConfEdit {
             return "replacing the key";
         }
     }
-
-    /** Replaces the whole text, which has to have the next version. */
-    record WholeText(String text) implements ConfEdit {
-        @Override
-        public String phrase() {
-            return "replacing the configuration";
-        }
-    }
 }

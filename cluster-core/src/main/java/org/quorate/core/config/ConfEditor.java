@@ -8,7 +8,6 @@ import java.util.function.Function;
 import org.quorate.ClusterException;
 import org.quorate.CryptoConfig;
 import org.quorate.IpVersion;
-import org.quorate.core.config.ConfSection.ConfKey;
 import org.quorate.core.config.Problem.Code;
 
 /**
@@ -47,7 +46,7 @@ public final class ConfEditor {
     }
 
     private EditedConf edited(ConfEdit edit) {
-        if (edit instanceof ConfEdit.WholeText whole) return whole(whole);
+
         try {
             base.toClusterConfig();
             ConfVersion.raised(base.tree());
@@ -222,33 +221,6 @@ public final class ConfEditor {
             result.toClusterConfig();
             for (Problem each : AdditionCheck.problems(result.tree(), draft.book()))
                 if (each.isError()) draft.found(Code.RESULT_INVALID, NAME + ": " + each.message());
-            return draft.isBlocked()
-                    ? new EditedConf(null, draft.problems())
-                    : new EditedConf(result, draft.problems());
-        } catch (ClusterException wrong) {
-            draft.found(Code.RESULT_INVALID, String.valueOf(wrong.getMessage()));
-            return new EditedConf(null, draft.problems());
-        }
-    }
-
-    private EditedConf whole(ConfEdit.WholeText whole) {
-        try {
-            CorosyncConf result = CorosyncConf.parse(whole.text(), NAME);
-            long version = result.toClusterConfig().configVersion();
-            long next = base.toClusterConfig().configVersion() + 1;
-            if (version != next)
-                draft.found(
-                        Code.VERSION_NOT_NEXT,
-                        "the text has config_version " + version + "; set it to the next one, " + next);
-            for (Problem each : AdditionCheck.problems(result.tree(), draft.book()))
-                if (each.isError()) draft.found(Code.RESULT_INVALID, NAME + ": " + each.message());
-            boolean containsKey = result.tree().sections("totem").stream()
-                    .flatMap(s -> s.keys().stream())
-                    .map(ConfKey::name)
-                    .anyMatch("key"::equals);
-            if (containsKey)
-                draft.found(
-                        Code.RESULT_INVALID, "the text contains the key, which other users could read; use a key file");
             return draft.isBlocked()
                     ? new EditedConf(null, draft.problems())
                     : new EditedConf(result, draft.problems());

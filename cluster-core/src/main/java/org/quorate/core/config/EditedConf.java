@@ -1,10 +1,7 @@
 package org.quorate.core.config;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.ClusterException;
-import org.quorate.ClusterException.Code;
 
 /**
  * The result of editing a configuration.
@@ -23,19 +20,5 @@ public record EditedConf(@Nullable CorosyncConf conf, List<Problem> problems) {
                 .filter(problem -> !problem.isError())
                 .map(Problem::message)
                 .toList();
-    }
-
-    /**
-     * Returns the new text. Throws a {@link ClusterException} with {@link Code#REFUSED} and every problem if there is
-     * none.
-     */
-    public String textOrRefusal() {
-        if (conf != null) return conf.text();
-        throw new ClusterException(
-                Code.REFUSED,
-                problems.stream()
-                        .filter(Problem::isError)
-                        .map(Problem::message)
-                        .collect(Collectors.joining("; also: ")));
     }
 }

@@ -1,13 +1,10 @@
 package org.quorate.core.config;
 
-import java.util.HashSet;
-import java.util.Set;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
 /**
- * A node's address on one link and the link's settings, as given on a command line: {@code ADDR[,priority=P][,port=N]}.
- * {@code address=ADDR} is the same as {@code ADDR}. Source: pvecm.md 3. Differs: the port is an addition.
+ * A node's address on one link and the link's settings. Source: pvecm.md 3. Differs: the port is an addition.
  *
  * @param address a numeric address or host name
  * @param priority 0 to 255; the link with the highest priority carries the data; 0 if not given
@@ -42,40 +39,6 @@ public record LinkParameter(String address, int priority, int port) {
     /** Returns a copy with another address. */
     public LinkParameter withAddress(String other) {
         return new LinkParameter(other, priority, port);
-    }
-
-    /**
-     * Parses {@code text}.
-     *
-     * @throws ClusterException with {@link Code#CONFIGURATION_INVALID} if it is invalid
-     */
-    public static LinkParameter parse(String text) {
-        String address = "";
-        int priority = 0;
-        int port = 0;
-        Set<String> seen = new HashSet<>();
-        for (String part : text.split(",", -1)) {
-            int equals = part.indexOf('=');
-            String key = equals < 0 ? "address" : part.substring(0, equals);
-            String value = part.substring(equals + 1);
-            if (!seen.add(key)) throw refused("\"" + text + "\" contains the " + key + " twice; write ADDR,priority=P");
-            switch (key) {
-                case "address" -> address = value;
-                case "priority" -> priority = number("priority", value, 0, MAX_PRIORITY, text);
-                case "port" -> port = number("port", value, 1, MAX_PORT, text);
-                default ->
-                    throw refused(
-                            "\"" + text + "\" has the unknown part \"" + part + "\"; write ADDR or ADDR,priority=P");
-            }
-        }
-        return new LinkParameter(address, priority, port);
-    }
-
-    private static int number(String key, String value, int least, int most, String text) {
-        boolean digits = value.matches("[0-9]{1,5}");
-        if (!digits || Integer.parseInt(value) < least || Integer.parseInt(value) > most)
-            throw refused("\"" + text + "\" has the " + key + " \"" + value + "\"; allowed: " + least + ".." + most);
-        return Integer.parseInt(value);
     }
 
     private static ClusterException refused(String message) {

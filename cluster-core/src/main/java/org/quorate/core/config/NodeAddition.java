@@ -11,10 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
-import org.quorate.ClusterException;
 import org.quorate.IpVersion;
 import org.quorate.NodeId;
 import org.quorate.core.config.ConfSection.ConfKey;
@@ -88,18 +86,7 @@ public final class NodeAddition {
      * @param file the new configuration; null if a problem prevents it
      * @param problems all problems
      */
-    public record Outcome(@Nullable ConfSection file, List<Problem> problems) {
-        /** Returns the new configuration. Throws a {@link ClusterException} with every problem if there is none. */
-        public ConfSection fileOrRefusal() {
-            if (file != null) return file;
-            throw new ClusterException(
-                    ClusterException.Code.JOIN_REFUSED,
-                    problems.stream()
-                            .filter(Problem::isError)
-                            .map(Problem::message)
-                            .collect(Collectors.joining("; also: ")));
-        }
-    }
+    public record Outcome(@Nullable ConfSection file, List<Problem> problems) {}
 
     /**
      * Adds the node of {@code request} to {@code file}.

@@ -141,8 +141,7 @@ public record Problem(Code code, Severity severity, int node, String message) {
         NO_KEY(CONFIGURATION),
         /** The edit changes nothing. */
         NOTHING_CHANGES(CONFIGURATION),
-        /** A whole text does not have the next version. */
-        VERSION_NOT_NEXT(CONFIGURATION),
+
         /** The resulting configuration is contradictory. */
         RESULT_INVALID(CONFIGURATION);
 

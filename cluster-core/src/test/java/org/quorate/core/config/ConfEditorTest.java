@@ -1,7 +1,6 @@
 package org.quorate.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,7 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.ClusterConfig;
-import org.quorate.ClusterException;
 import org.quorate.CryptoConfig;
 import org.quorate.CryptoConfig.Cipher;
 import org.quorate.CryptoConfig.Hash;
@@ -78,14 +76,19 @@ class ConfEditorTest {
         assertThat(edited.problems()).noneMatch(Problem::isError);
         assertThat(Objects.requireNonNull(edited.conf()).toClusterConfig().configVersion())
                 .isEqualTo(8);
-        assertThat(edited.textOrRefusal()).contains("fruit: yes");
-        return CorosyncConf.parse(edited.textOrRefusal(), "result").toClusterConfig();
+        assertThat(text(edited)).contains("fruit: yes");
+        return CorosyncConf.parse(text(edited), "result").toClusterConfig();
+    }
+
+    private static String text(EditedConf edited) {
+        return Objects.requireNonNull(edited.conf(), edited.problems()::toString)
+                .text();
     }
 
     private static List<Code> refused(ConfEdit edit) {
         EditedConf edited = edit(CONF, edit);
         assertThat(edited.conf()).isNull();
-        assertThatThrownBy(edited::textOrRefusal).isInstanceOf(ClusterException.class);
+
         return edited.problems().stream()
                 .filter(Problem::isError)
                 .map(Problem::code)
@@ -155,7 +158,7 @@ class ConfEditorTest {
                 .containsExactlyInAnyOrder(Code.ID_IN_USE, Code.NAME_IN_USE);
         assertThat(made(new ConfEdit.RemoveNode("pear")).nodes()).hasSize(1);
         assertThat(refused(new ConfEdit.RemoveNode("plum"))).containsExactly(Code.NODE_UNKNOWN);
-        String alone = edit(CONF, new ConfEdit.RemoveNode("2")).textOrRefusal();
+        String alone = text(edit(CONF, new ConfEdit.RemoveNode("2")));
         assertThat(edit(alone, new ConfEdit.RemoveNode("apple")).problems())
                 .extracting(Problem::code)
                 .contains(Code.LAST_NODE);
@@ -168,15 +171,15 @@ class ConfEditorTest {
                         .orElseThrow()
                         .votes())
                 .isEqualTo(3);
-        String none = edit(CONF, new ConfEdit.Votes("pear", 0)).textOrRefusal();
+        String none = text(edit(CONF, new ConfEdit.Votes("pear", 0)));
         assertThat(edit(none, new ConfEdit.Votes("apple", 0)).problems())
                 .extracting(Problem::code)
                 .containsExactly(Code.NO_VOTES);
         assertThat(refused(new ConfEdit.Votes("pear", -1))).containsExactly(Code.VALUE_OUT_OF_RANGE);
-        String two = edit(CONF, new ConfEdit.TwoNode(true)).textOrRefusal();
+        String two = text(edit(CONF, new ConfEdit.TwoNode(true)));
         assertThat(two).contains("two_node: 1");
         EditedConf gone = edit(two, new ConfEdit.RemoveNode("pear"));
-        assertThat(gone.textOrRefusal()).doesNotContain("two_node");
+        assertThat(text(gone)).doesNotContain("two_node");
         assertThat(gone.warnings()).anyMatch(sentence -> sentence.contains("two_node will be switched off"));
         assertThat(edit(none, new ConfEdit.TwoNode(true)).problems())
                 .extracting(Problem::code)
@@ -194,20 +197,10 @@ class ConfEditorTest {
         assertThat(made(new ConfEdit.Crypto(other)).crypto()).isEqualTo(other);
         EditedConf clear = edit(CONF, new ConfEdit.Crypto(CryptoConfig.NONE));
         assertThat(clear.warnings()).hasSize(1);
-        assertThat(edit(clear.textOrRefusal(), new ConfEdit.RotateKey()).problems())
+        assertThat(edit(text(clear), new ConfEdit.RotateKey()).problems())
                 .extracting(Problem::code)
                 .contains(Code.NO_KEY);
         assertThat(made(new ConfEdit.RotateKey()).nodes()).hasSize(2);
-    }
-
-    @Test
-    void aWholeTextNeedsTheNextVersionAndNoKey() {
-        assertThat(refused(new ConfEdit.WholeText(CONF))).containsExactly(Code.VERSION_NOT_NEXT);
-        String next = CONF.replace("config_version: 7", "config_version: 8");
-        assertThat(edit(CONF, new ConfEdit.WholeText(next)).textOrRefusal()).isEqualTo(next);
-        assertThat(refused(new ConfEdit.WholeText(next.replace("fruit: yes", "key: " + "x".repeat(128)))))
-                .containsExactly(Code.RESULT_INVALID);
-        assertThat(refused(new ConfEdit.WholeText("totem {"))).containsExactly(Code.RESULT_INVALID);
     }
 
     private static ConfEdit device(boolean allowsOdd) {
@@ -215,14 +208,12 @@ class ConfEditorTest {
     }
 
     private static Map<String, String> quorumOptions(EditedConf edited) {
-        return CorosyncConf.parse(edited.textOrRefusal(), "result")
-                .toClusterConfig()
-                .quorumOptions();
+        return CorosyncConf.parse(text(edited), "result").toClusterConfig().quorumOptions();
     }
 
     @Test
     void aQuorumDeviceReplacesTwoNodeModeAndLeavesNothingBehind() {
-        EditedConf added = edit(edit(CONF, new ConfEdit.TwoNode(true)).textOrRefusal(), device(false));
+        EditedConf added = edit(text(edit(CONF, new ConfEdit.TwoNode(true))), device(false));
         assertThat(quorumOptions(added))
                 .isEqualTo(Map.of(
                         "device.model",
@@ -235,7 +226,7 @@ class ConfEditorTest {
                         "10.0.0.9",
                         "device.net.tls",
                         "required"));
-        assertThat(quorumOptions(edit(added.textOrRefusal(), new ConfEdit.RemoveDevice())))
+        assertThat(quorumOptions(edit(text(added), new ConfEdit.RemoveDevice())))
                 .isEmpty();
         assertThat(refused(new ConfEdit.RemoveDevice())).containsExactly(Code.QUORUM_DEVICE);
     }
@@ -245,7 +236,11 @@ class ConfEditorTest {
         String three = CONF.replace(
                 "nodelist {",
                 "nodelist {\nnode {\nname: plum\nnodeid: 4\nring0_addr: 10.0.0.4\nring1_addr: 10.0.1.4\n}");
-        assertThatThrownBy(edit(three, device(false))::textOrRefusal).hasMessageContaining("even number");
+        EditedConf odd = edit(three, device(false));
+        assertThat(odd.conf()).isNull();
+        assertThat(odd.problems())
+                .filteredOn(Problem::isError)
+                .anyMatch(each -> each.message().contains("even number"));
         assertThat(quorumOptions(edit(three, device(true))))
                 .containsEntry("device.net.algorithm", "lms")
                 .doesNotContainKey("device.votes");
@@ -253,7 +248,7 @@ class ConfEditorTest {
 
     @Test
     void changesThatContradictTheDeviceAreRefused() {
-        String conf = edit(CONF, device(false)).textOrRefusal();
+        String conf = text(edit(CONF, device(false)));
         for (ConfEdit wrong : List.of(device(true), new ConfEdit.TwoNode(true), new ConfEdit.Votes("pear", 2)))
             assertThat(edit(conf, wrong).problems())
                     .filteredOn(Problem::isError)

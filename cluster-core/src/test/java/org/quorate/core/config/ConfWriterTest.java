@@ -31,8 +31,8 @@ class ConfWriterTest {
     @Test
     void aNewClusterIsWrittenByteForByte() throws IOException {
         TreeMap<Integer, LinkParameter> links = new TreeMap<>();
-        links.put(0, LinkParameter.parse("10.77.0.1,priority=20"));
-        links.put(1, LinkParameter.parse("10.77.1.1"));
+        links.put(0, new LinkParameter("10.77.0.1", 20));
+        links.put(1, new LinkParameter("10.77.1.1", 0));
         InitialConf conf = new InitialConf("orchard", "apple", NodeId.of(1), 1, links, 125);
         assertThat(ConfWriter.text(conf.tree())).isEqualTo(vector("corosync-new-cluster.conf"));
     }
@@ -40,8 +40,8 @@ class ConfWriterTest {
     @Test
     void anUnusualPortIsThatOfTheLink() {
         TreeMap<Integer, LinkParameter> links = new TreeMap<>();
-        links.put(0, LinkParameter.parse("10.77.0.1,port=5405"));
-        links.put(1, LinkParameter.parse("10.77.1.1,port=5405"));
+        links.put(0, new LinkParameter("10.77.0.1", 0, 5405));
+        links.put(1, new LinkParameter("10.77.1.1", 0, 5405));
         InitialConf conf = new InitialConf("orchard", "apple", NodeId.of(1), 1, links, 125);
         ClusterConfig read =
                 CorosyncConf.parse(ConfWriter.text(conf.tree()), "written").toClusterConfig();

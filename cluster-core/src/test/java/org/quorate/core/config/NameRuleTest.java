@@ -55,43 +55,20 @@ class NameRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {
-                "10.0.0.1;10.0.0.1;0;0",
-                "address=10.0.0.1;10.0.0.1;0;0",
-                "10.0.0.1,priority=255;10.0.0.1;255;0",
-                "priority=7,address=apple.garden.org;apple.garden.org;7;0",
-                "10.0.0.1,port=65535;10.0.0.1;0;65535",
-                "fe80::1%eth0;fe80::1%eth0;0;0",
-                "fd00::1,priority=0;fd00::1;0;0"
-            })
-    void aLinkIsRead(String text, String address, int priority, int port) {
-        assertThat(LinkParameter.parse(text)).isEqualTo(new LinkParameter(address, priority, port));
+    @CsvSource({"10.0.0.1,0,0", "10.0.0.1,255,65535", "apple.garden.org,7,0", "fe80::1%eth0,0,0", "fd00::1,0,0"})
+    void aLinkIsAccepted(String address, int priority, int port) {
+        assertThat(new LinkParameter(address, priority, port).address()).isEqualTo(address);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                ",",
-                "a,b",
-                "a,address=b",
-                "a,priority=256",
-                "a,priority=-1",
-                "a,priority=",
-                "a,priority=1,priority=2",
-                "a,port=0",
-                "a,port=65536",
-                "a,weight=1",
-                "priority=1",
-                "a b",
-                "a{",
-                "a\nb",
-                "=a",
-                "äpfel"
-            })
-    void aLinkThatIsSomethingElseIsRefused(String text) {
-        assertThatThrownBy(() -> LinkParameter.parse(text)).isInstanceOf(ClusterException.class);
+    @ValueSource(strings = {"", ",", "a,b", "a b", "a{", "a\nb", "=a", "äpfel"})
+    void aLinkWithAnInvalidAddressIsRefused(String address) {
+        assertThatThrownBy(() -> new LinkParameter(address, 0)).isInstanceOf(ClusterException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256,0", "-1,0", "0,-1", "0,65536"})
+    void aLinkWithAnInvalidPriorityOrPortIsRefused(int priority, int port) {
+        assertThatThrownBy(() -> new LinkParameter("a", priority, port)).isInstanceOf(ClusterException.class);
     }
 }

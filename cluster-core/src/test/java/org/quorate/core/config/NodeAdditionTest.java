@@ -1,7 +1,6 @@
 package org.quorate.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.quorate.ClusterException;
 import org.quorate.core.config.ConfSection.ConfKey;
 import org.quorate.core.config.NodeAddition.Outcome;
 import org.quorate.core.config.NodeAddition.Request;
@@ -35,10 +34,9 @@ class NodeAdditionTest {
     @Test
     void theSecondNodeOfTheVectorsIsAddedByteForByte() throws IOException {
         ConfSection before = tree(ConfWriterTest.vector("corosync-new-cluster.conf"));
-        Outcome outcome = add(before, "pear", 0, "10.77.0.2", 1, "10.77.1.2,priority=9");
+        Outcome outcome = add(before, "pear", 0, "10.77.0.2", 1, "10.77.1.2");
         assertThat(outcome.problems()).isEmpty();
-        assertThat(ConfWriter.text(outcome.fileOrRefusal()))
-                .isEqualTo(ConfWriterTest.vector("corosync-after-join.conf"));
+        assertThat(ConfWriter.text(added(outcome))).isEqualTo(ConfWriterTest.vector("corosync-after-join.conf"));
     }
 
     @Test
@@ -48,7 +46,7 @@ class NodeAdditionTest {
             TreeMap<Integer, LinkParameter> links = new TreeMap<>();
             for (int link = 0; link < 8; link++)
                 if (given.has("link" + link))
-                    links.put(link, LinkParameter.parse(given.get("link" + link).text()));
+                    links.put(link, new LinkParameter(given.get("link" + link).text(), 0));
             Request request = new Request(
                     "cherry",
                     OptionalInt.empty(),
@@ -65,7 +63,7 @@ class NodeAdditionTest {
                 assertThat(kinds(outcome)).as("%s", each).contains(kind);
                 assertThat(outcome.file()).isNull();
             } else {
-                ConfSection node = lastNode(outcome.fileOrRefusal());
+                ConfSection node = lastNode(added(outcome));
                 TreeMap<String, String> expected = new TreeMap<>();
                 each.get("result").members().forEach((key, value) -> expected.put(key, value.text()));
                 TreeMap<String, String> got = new TreeMap<>();
@@ -97,7 +95,7 @@ class NodeAdditionTest {
                 nodes.append(" node {\n  name: n%1$d\n  nodeid: %1$d\n  ring0_addr: 10.0.1.%1$d\n }\n"
                         .formatted(id.integer()));
             Outcome outcome = add(simple(nodes.toString()), "cherry", 0, "10.0.0.9");
-            assertThat(text(lastNode(outcome.fileOrRefusal()), "nodeid"))
+            assertThat(text(lastNode(added(outcome)), "nodeid"))
                     .isEqualTo(Long.toString(each.get("next").number()));
         }
     }
@@ -122,7 +120,7 @@ class NodeAdditionTest {
                             given.has("votes")
                                     ? OptionalInt.of(given.get("votes").integer())
                                     : OptionalInt.empty(),
-                            new TreeMap<>(Map.of(0, LinkParameter.parse("10.0.0.22"))),
+                            new TreeMap<>(Map.of(0, new LinkParameter("10.0.0.22", 0))),
                             Optional.empty(),
                             1,
                             given.has("force") && given.get("force").bool()),
@@ -180,7 +178,7 @@ class NodeAdditionTest {
                         "che_rry",
                         OptionalInt.of(1),
                         OptionalInt.empty(),
-                        new TreeMap<>(Map.of(2, LinkParameter.parse("unknown"))),
+                        new TreeMap<>(Map.of(2, new LinkParameter("unknown", 0))),
                         Optional.empty(),
                         -1,
                         false),
@@ -198,11 +196,13 @@ class NodeAdditionTest {
                         Code.LINK_MISSING,
                         Code.LINK_UNKNOWN,
                         Code.NEW_ADDRESS_UNKNOWN);
-        assertThatThrownBy(outcome::fileOrRefusal)
-                .isInstanceOfSatisfying(
-                        ClusterException.class, e -> assertThat(e.code()).isEqualTo(ClusterException.Code.JOIN_REFUSED))
-                .hasMessageContainingAll("che_rry", "link 2", "link 0", "config_version", "node id 1", "unknown")
-                .hasMessageNotContaining("encrypted");
+        assertThat(outcome.file()).isNull();
+        assertThat(outcome.problems().stream()
+                        .filter(Problem::isError)
+                        .map(Problem::message)
+                        .collect(Collectors.joining("\n")))
+                .contains("che_rry", "link 2", "link 0", "config_version", "node id 1", "unknown")
+                .doesNotContain("encrypted");
     }
 
     @Test
@@ -250,7 +250,7 @@ class NodeAdditionTest {
         Outcome outcome = add(file, "pear", 0, "pear");
         assertThat(kinds(outcome)).containsExactlyInAnyOrder(Code.NOT_ENCRYPTED, Code.ADDRESS_IS_A_NAME);
         assertThat(outcome.problems().toString()).contains("10.77.0.1");
-        assertThat(ConfWriter.text(outcome.fileOrRefusal())).contains("config_version: 5\n", "nodeid: 1\n");
+        assertThat(ConfWriter.text(added(outcome))).contains("config_version: 5\n", "nodeid: 1\n");
     }
 
     @Test
@@ -266,7 +266,7 @@ class NodeAdditionTest {
                         1,
                         false),
                 NodeAdditionTest::resolve);
-        assertThat(text(lastNode(outcome.fileOrRefusal()), "quorum_votes")).isEqualTo("0");
+        assertThat(text(lastNode(added(outcome)), "quorum_votes")).isEqualTo("0");
     }
 
     private static final String APPLE = " node {\n  name: apple\n  nodeid: 1\n  ring0_addr: 10.77.0.1\n }\n";
@@ -282,7 +282,7 @@ class NodeAdditionTest {
     private static Outcome add(ConfSection file, String name, Object... linksAndAddresses) {
         TreeMap<Integer, LinkParameter> links = new TreeMap<>();
         for (int i = 0; i < linksAndAddresses.length; i += 2)
-            links.put((Integer) linksAndAddresses[i], LinkParameter.parse((String) linksAndAddresses[i + 1]));
+            links.put((Integer) linksAndAddresses[i], new LinkParameter((String) linksAndAddresses[i + 1], 0));
         Request request = new Request(
                 name,
                 OptionalInt.empty(),
@@ -292,6 +292,10 @@ class NodeAdditionTest {
                 NodeAddition.API_VERSION,
                 false);
         return NodeAddition.of(file, request, NodeAdditionTest::resolve);
+    }
+
+    private static ConfSection added(Outcome outcome) {
+        return Objects.requireNonNull(outcome.file(), outcome.problems()::toString);
     }
 
     private static List<Code> kinds(Outcome outcome) {

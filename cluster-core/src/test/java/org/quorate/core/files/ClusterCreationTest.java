@@ -43,8 +43,8 @@ import org.quorate.core.join.SomeHost;
 class ClusterCreationTest {
     private static final SomeHost HOST = new SomeHost();
     private static final CreateOptions ORCHARD = CreateOptions.of("orchard")
-            .withLink(0, LinkParameter.parse("10.77.0.1,priority=20"))
-            .withLink(1, LinkParameter.parse("10.77.1.1"));
+            .withLink(0, new LinkParameter("10.77.0.1", 20))
+            .withLink(1, new LinkParameter("10.77.1.1", 0));
 
     @TempDir
     Path top;
@@ -90,7 +90,7 @@ class ClusterCreationTest {
 
     @Test
     void namesAreResolvedOnceAndTheHostsNameIsTheNodes() {
-        Created created = create(top.resolve("a"), CreateOptions.of("c").withLink(3, LinkParameter.parse("store")));
+        Created created = create(top.resolve("a"), CreateOptions.of("c").withLink(3, new LinkParameter("store", 0)));
         assertThat(created.conf().links()).isEqualTo(Map.of(3, new LinkParameter("10.77.1.1", 0)));
         assertThat(created.conf().nodeName()).isEqualTo("apple");
         assertThat(create(top.resolve("b"), CreateOptions.of("c")).conf().links())
@@ -100,11 +100,11 @@ class ClusterCreationTest {
     @Test
     void addressesOfOtherHostsAreRefusedWithThoseOfThisOne() {
         CreateOptions options = CreateOptions.of("c")
-                .withLink(0, LinkParameter.parse("pear"))
-                .withLink(1, LinkParameter.parse("nowhere"))
-                .withLink(2, LinkParameter.parse("10.77.1.1"))
-                .withLink(3, LinkParameter.parse("store"))
-                .withLink(4, LinkParameter.parse("0.0.0.0"));
+                .withLink(0, new LinkParameter("pear", 0))
+                .withLink(1, new LinkParameter("nowhere", 0))
+                .withLink(2, new LinkParameter("10.77.1.1", 0))
+                .withLink(3, new LinkParameter("store", 0))
+                .withLink(4, new LinkParameter("0.0.0.0", 0));
         assertRefused(options, Code.ADDRESS_NOT_LOCAL)
                 .hasMessageContainingAll(
                         "link 0 has the address pear (10.77.0.2), which is not an address of this host",
@@ -166,7 +166,7 @@ class ClusterCreationTest {
     })
     void theNameOfTheHostWithoutItsDomainIsTheNodesOrAnotherOneIsAskedFor(String host, @Nullable String node) {
         SimpleHost named = SimpleHost.of(host, "10.77.0.1");
-        CreateOptions options = CreateOptions.of("orchard").withLink(0, LinkParameter.parse("10.77.0.1"));
+        CreateOptions options = CreateOptions.of("orchard").withLink(0, new LinkParameter("10.77.0.1", 0));
         Path data = top.resolve("x");
         if (node == null)
             assertThatThrownBy(() -> ClusterCreation.create(data, options, named, Clock.systemUTC(), step -> {}))
@@ -185,7 +185,8 @@ class ClusterCreationTest {
         assertRefused(ORCHARD.withNodeName("a.b"), Code.NAME_INVALID);
         assertRefused(new CreateOptions("c", "", ORCHARD.links(), NodeId.of(1), 0), Code.CONFIGURATION_INVALID);
         assertRefused(
-                new CreateOptions("c", "", new TreeMap<>(Map.of(8, LinkParameter.parse("10.77.0.1"))), NodeId.of(1), 1),
+                new CreateOptions(
+                        "c", "", new TreeMap<>(Map.of(8, new LinkParameter("10.77.0.1", 0))), NodeId.of(1), 1),
                 Code.CONFIGURATION_INVALID);
         assertThat(top.resolve("x")).doesNotExist();
     }

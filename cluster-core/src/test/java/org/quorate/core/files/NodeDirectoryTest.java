@@ -52,8 +52,8 @@ class NodeDirectoryTest {
         directory = top.resolve("data");
         files = NodeDirectory.at(directory);
         CreateOptions options = CreateOptions.of("orchard")
-                .withLink(0, LinkParameter.parse("10.77.0.1"))
-                .withLink(1, LinkParameter.parse("fd77::1,priority=9"));
+                .withLink(0, new LinkParameter("10.77.0.1", 0))
+                .withLink(1, new LinkParameter("fd77::1", 9));
         ClusterCreation.create(directory, options, HOST, at(NOW), step -> {});
     }
 
@@ -199,7 +199,11 @@ class NodeDirectoryTest {
     void filesOfAnotherClusterAreRefused() throws IOException {
         Path other = top.resolve("other");
         ClusterCreation.create(
-                other, CreateOptions.of("other").withLink(0, LinkParameter.parse("10.77.0.1")), HOST, at(NOW), s -> {});
+                other,
+                CreateOptions.of("other").withLink(0, new LinkParameter("10.77.0.1", 0)),
+                HOST,
+                at(NOW),
+                s -> {});
         for (String name : List.of("node.pem", "node.key", "ca/ca.pem", "ca/ca.key")) {
             byte[] own = Files.readAllBytes(directory.resolve(name));
             rewrite(directory.resolve(name), Files.readAllBytes(other.resolve(name)));

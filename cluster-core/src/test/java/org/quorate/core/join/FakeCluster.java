@@ -17,6 +17,7 @@ import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.ConfEditor;
 import org.quorate.core.config.ConfWriter;
 import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.config.EditedConf;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.Digests;
@@ -133,12 +134,12 @@ final class FakeCluster implements Admission {
 
     private void takeOff(String name) {
         certificates.remove(name);
-        conf = ConfEditor.edit(
-                        CorosyncConf.parse(conf, "the running configuration"),
-                        new ConfEdit.RemoveNode(name),
-                        Set.of(),
-                        host::resolve)
-                .textOrRefusal();
+        EditedConf edited = ConfEditor.edit(
+                CorosyncConf.parse(conf, "the running configuration"),
+                new ConfEdit.RemoveNode(name),
+                Set.of(),
+                host::resolve);
+        conf = Objects.requireNonNull(edited.conf()).text();
     }
 
     /** Removes a node as an operator does. */

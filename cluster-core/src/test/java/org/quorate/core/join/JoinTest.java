@@ -132,8 +132,8 @@ class JoinTest extends JoinFixture {
         Files.writeString(data.resolve("authkey"), "precious");
         JoinOptions options = world.options()
                 .withNodeName("apple")
-                .withLink(0, LinkParameter.parse("10.77.0.1"))
-                .withLink(3, LinkParameter.parse("10.77.0.2"))
+                .withLink(0, new LinkParameter("10.77.0.1", 0))
+                .withLink(3, new LinkParameter("10.77.0.2", 0))
                 .withPlace(OptionalInt.of(1), OptionalInt.empty());
         DirectoryLock running = DirectoryLock.take(data.toRealPath());
         try {
@@ -205,13 +205,13 @@ class JoinTest extends JoinFixture {
         JoinClient client = world.client(data, HostDisk.of(data), pear);
         JoinOptions none = world.options();
         assertThat(blockers(refused(client, none))).contains(Code.LINKS_DIFFER);
-        JoinOptions one = none.withLink(0, LinkParameter.parse("10.77.0.2"));
+        JoinOptions one = none.withLink(0, new LinkParameter("10.77.0.2", 0));
         assertThat(blockers(refused(client, one))).contains(Code.LINKS_DIFFER);
-        JoinOptions ofTheMember = one.withLink(1, LinkParameter.parse("10.77.1.1"));
+        JoinOptions ofTheMember = one.withLink(1, new LinkParameter("10.77.1.1", 0));
         assertThat(blockers(refused(client, ofTheMember))).contains(Code.ADDRESS_NOT_LOCAL);
         assertThat(data).doesNotExist();
 
-        JoinOptions right = one.withLink(1, LinkParameter.parse("10.77.1.2"));
+        JoinOptions right = one.withLink(1, new LinkParameter("10.77.1.2", 0));
         client.join(right, world.credential());
         String joined = world.cluster.conf();
         assertThat(blockers(refused(client, right))).contains(Code.CLUSTER_PRESENT);
@@ -275,7 +275,7 @@ class JoinTest extends JoinFixture {
 
         Path again = top.resolve("again");
         try (JoinToken token = world.tokens.issue(TokenFile.USUAL_LIFE, "pear")) {
-            JoinOptions asFig = world.options().withNodeName("fig").withLink(0, LinkParameter.parse("10.77.0.2"));
+            JoinOptions asFig = world.options().withNodeName("fig").withLink(0, new LinkParameter("10.77.0.2", 0));
             assertThatThrownBy(() -> world.client(again).join(asFig, JoinWorld.credential(token)))
                     .hasMessageContaining("join with the node name pear");
             world.client(again).join(world.options(), JoinWorld.credential(token));
@@ -294,7 +294,7 @@ class JoinTest extends JoinFixture {
 
     @Test
     void aFormerClusterIsKeptInABackupAndPutBackIfTheJoinFails() throws IOException {
-        CreateOptions vineyard = CreateOptions.of("vineyard").withLink(0, LinkParameter.parse("10.77.0.2"));
+        CreateOptions vineyard = CreateOptions.of("vineyard").withLink(0, new LinkParameter("10.77.0.2", 0));
         ClusterCreation.create(data, vineyard, JoinWorld.PEAR, world.clock, step -> {});
         Files.writeString(data.resolve("ringid_1"), "12345678");
         Files.createDirectory(

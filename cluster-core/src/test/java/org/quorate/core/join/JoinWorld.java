@@ -85,7 +85,7 @@ final class JoinWorld implements AutoCloseable {
         this.directory = top.resolve("apple");
         CreateOptions options = CreateOptions.of("orchard");
         for (int link = 0; link < addresses.length; link++)
-            options = options.withLink(link, LinkParameter.parse(addresses[link]));
+            options = options.withLink(link, new LinkParameter(addresses[link], 0));
         fingerprint = ClusterCreation.create(directory, options, APPLE, made, step -> {})
                 .fingerprint();
         cluster = new FakeCluster(

@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -73,8 +74,8 @@ class CreatedClusterTest {
     @Order(2)
     void aSecondDaemonThatIsAddedByHandJoins() throws IOException {
         TreeMap<Integer, LinkParameter> links = new TreeMap<>();
-        links.put(0, LinkParameter.parse("10.77.0.2"));
-        links.put(1, LinkParameter.parse("10.77.1.2"));
+        links.put(0, new LinkParameter("10.77.0.2", 0));
+        links.put(1, new LinkParameter("10.77.1.2", 0));
         NodeAddition.Request pear = new NodeAddition.Request(
                 "pear",
                 OptionalInt.empty(),
@@ -86,7 +87,7 @@ class CreatedClusterTest {
         NodeAddition.Outcome outcome =
                 NodeAddition.of(ConfFile.read(data.resolve("corosync.conf")).tree(), pear, CreatedClusterTest::digits);
         assertThat(outcome.problems()).isEmpty();
-        String text = ConfWriter.text(outcome.fileOrRefusal());
+        String text = ConfWriter.text(Objects.requireNonNull(outcome.file()));
         assertThat(text).contains("config_version: 2\n", "nodeid: 2\n");
         Files.writeString(data.resolve("corosync.conf"), text);
         install(1, text);
