@@ -1,12 +1,16 @@
 package org.quorate.core.config;
 
+import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.NodeId;
 
 /**
- * A problem of a configuration, an edit or a join.
+ * A problem of a configuration, a change or a join.
  *
  * @param code the kind of problem
- * @param severity whether the problem prevents the edit or join
+ * @param severity whether the problem prevents the change or join
  * @param node the id of the node that reports the problem; 0 if it does not matter
  * @param message the evidence and the remedy
  */
@@ -20,6 +24,11 @@ public record Problem(Code code, Severity severity, int node, String message) {
     /** Returns a problem that prevents the edit or join. */
     public static Problem error(Code code, String message) {
         return new Problem(code, Severity.ERROR, 0, message);
+    }
+
+    /** Returns an error that {@code node} reports. */
+    public static Problem error(int node, Code code, String message) {
+        return new Problem(code, Severity.ERROR, node, message);
     }
 
     /** Returns a problem that the operator should know. */
@@ -36,7 +45,17 @@ public record Problem(Code code, Severity severity, int node, String message) {
         return severity == Severity.ERROR;
     }
 
-    /** The kinds of problems. */
+    /** Returns the problem as applications see it. */
+    public ClusterException.Problem toApi() {
+        return new ClusterException.Problem(
+                code.general().name(),
+                isError(),
+                code.isForceable(),
+                node == 0 ? Optional.empty() : Optional.of(NodeId.of(node)),
+                message);
+    }
+
+    /** The kinds of problems. Their names are on the wire and in the API, and must not change. */
     public enum Code {
         /** The data directory contains a node of a cluster. With {@code force} it is moved to a backup. */
         CLUSTER_PRESENT(true),
@@ -77,6 +96,53 @@ public record Problem(Code code, Severity severity, int node, String message) {
         /** A code that this version does not know. */
         OTHER(false),
 
+        // changes of the configuration, which also use ADDRESS_NOT_LOCAL and LINK_UNREACHABLE
+
+        /** The edit itself is impossible. */
+        EDIT_REFUSED(false),
+        /** Another change is in progress. */
+        BUSY(false),
+        /** The cluster has no quorum. */
+        NOT_QUORATE(false),
+        /** The store is read-only. */
+        NOT_READY(false),
+        /** A member of the ring does not take part in changes, and is not named as prepared. */
+        NOT_TAKING_PART(false),
+        /** The configuration has changed since the request, or a member has another one. */
+        BASE_DIFFERS(false),
+        /** The configuration does not have the version that the caller requires. */
+        VERSION_DIFFERS(false),
+        /** A member cannot use the new configuration. */
+        INVALID_HERE(false),
+        /** A new address and port cannot be bound. */
+        ADDRESS_UNUSABLE(false),
+        /** A node has no certificate, so the new key cannot be given to it safely. */
+        NO_CERTIFICATE(false),
+        /** A member cannot decrypt the new key. */
+        KEY_UNREADABLE(false),
+        /** The disk of a member is full or fails. */
+        STORAGE(false),
+        /** A member has left while the change was checked. */
+        MEMBERSHIP_CHANGED(false),
+        /** A member did not respond in time. */
+        TIME_LIMIT(false),
+        /** The connection broke while the change was committed, so it may have been made. */
+        UNDECIDED(false),
+        /** The node to be removed is online. */
+        NODE_ONLINE(false),
+        /** The change needs all nodes, but one is offline. */
+        NODE_OFFLINE(false),
+        /** A member cannot connect to the new quorum device. */
+        DEVICE_UNREACHABLE(false),
+        /** A new link does not come up, so the change was taken back. */
+        LINK_DOWN(false),
+        /** The new timeouts do not fit the lease time, the round trips or the pauses of a member. */
+        TIMES_UNFIT(true),
+        /** This node is stopping. */
+        CLOSED(false),
+
+        // details of the codes above, which stay on this node
+
         /** The new node's version of the join protocol is too old. */
         NODE_TOO_OLD(VERSION),
         /** The new node has no address for a link of the cluster. */
@@ -89,6 +155,9 @@ public record Problem(Code code, Severity severity, int node, String message) {
         NO_ADDRESS(LINKS_DIFFER),
         /** The new node's address cannot be resolved. */
         NEW_ADDRESS_UNKNOWN(ADDRESS_IN_USE),
+
+        /** The probes of a link that a change adds or moves have failed. */
+        NEW_LINK_UNREACHABLE(LINK_UNREACHABLE),
 
         /** The configuration has no totem section. */
         NO_TOTEM(CONFIGURATION),
@@ -156,6 +225,13 @@ public record Problem(Code code, Severity severity, int node, String message) {
         Code(Code general) {
             this.forceable = false;
             this.general = general;
+        }
+
+        /** Returns the code with this name; empty if only a later version knows it. */
+        public static Optional<Code> named(String name) {
+            return Arrays.stream(values())
+                    .filter(each -> each.name().equals(name))
+                    .findFirst();
         }
 
         /** Returns whether {@code force} turns the error into a warning. */

@@ -18,7 +18,6 @@ import org.quorate.NodeId;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
-import org.quorate.core.config.Problem.Severity;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.JoinerKey;
@@ -26,7 +25,6 @@ import org.quorate.core.join.server.RequestedAddition;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Pem;
 import org.quorate.core.reconfig.ChangeService;
-import org.quorate.core.reconfig.Objection.Kind;
 
 /** Admits joining nodes by changing the cluster's configuration. */
 final class ClusterAdmission implements Admission {
@@ -37,7 +35,7 @@ final class ClusterAdmission implements Admission {
     /** Additional time to wait for the result after a change's own timeout. */
     private static final Duration GRACE = Duration.ofSeconds(60);
     /** After these errors, the change may have been made or not. */
-    private static final Set<Kind> UNDECIDED = Set.of(Kind.UNDECIDED, Kind.CLOSED);
+    private static final Set<Code> UNDECIDED = Set.of(Code.UNDECIDED, Code.CLOSED);
 
     private static final Duration CURRENT = Duration.ofSeconds(2);
 
@@ -130,15 +128,23 @@ final class ClusterAdmission implements Admission {
             return new Outcome.Admitted(warnings);
         } catch (ChangeException refused) {
             if (isUndecided(refused)) throw refused;
-            return new Outcome.Refused(problems(refused));
+            return new Outcome.Refused(
+                    refused.problems().stream().map(ClusterAdmission::forJoiner).toList());
         }
     }
 
-    private static List<Problem> problems(ChangeException refused) {
-        List<Problem> problems = new ArrayList<>();
-        for (ClusterException.Problem each : refused.problems())
-            problems.add(problem(each.node().map(NodeId::value).orElse(0), Kind.valueOf(each.code()), each.message()));
-        return problems;
+    /** A joining node knows only the codes of joins. */
+    private static Problem forJoiner(ClusterException.Problem problem) {
+        Code code = switch (code(problem)) {
+            case BUSY, MEMBERSHIP_CHANGED, BASE_DIFFERS -> Code.CHANGE_UNDER_WAY;
+            case NOT_QUORATE, NOT_READY -> Code.NO_QUORUM;
+            default -> Code.CONFIGURATION;
+        };
+        return Problem.error(problem.node().map(NodeId::value).orElse(0), code, problem.message());
+    }
+
+    private static Code code(ClusterException.Problem problem) {
+        return Code.named(problem.code()).orElse(Code.OTHER);
     }
 
     @Override
@@ -146,17 +152,8 @@ final class ClusterAdmission implements Admission {
         ChangeReport unused = Futures.await(changes.withdraw(fingerprint, OPTIONS), TIMEOUT.plus(GRACE));
     }
 
-    private static Problem problem(int node, Kind kind, String message) {
-        Code code = switch (kind) {
-            case BUSY, MEMBERSHIP_CHANGED, BASE_DIFFERS -> Code.CHANGE_UNDER_WAY;
-            case NOT_QUORATE, NOT_READY -> Code.NO_QUORUM;
-            default -> Code.CONFIGURATION;
-        };
-        return new Problem(code, Severity.ERROR, node, message);
-    }
-
     /** Whether the change may have succeeded despite the exception. */
     private static boolean isUndecided(ChangeException refused) {
-        return refused.problems().stream().anyMatch(each -> UNDECIDED.contains(Kind.valueOf(each.code())));
+        return refused.problems().stream().anyMatch(each -> UNDECIDED.contains(code(each)));
     }
 }

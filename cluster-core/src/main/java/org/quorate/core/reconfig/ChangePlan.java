@@ -19,6 +19,7 @@ import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.EditedConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.ClusterFiles;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Digests;
@@ -27,7 +28,6 @@ import org.quorate.core.files.SealedDevice;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
-import org.quorate.core.reconfig.Objection.Kind;
 
 /** Turns a requested change into a complete configuration: text, roster and key. Blocks while it resolves host names. */
 final class ChangePlan {
@@ -131,7 +131,7 @@ final class ChangePlan {
             boolean hasNewKey,
             int removed,
             int watchedLink,
-            List<Objection> problems,
+            List<Problem> problems,
             List<String> warnings,
             Optional<ChangeIntent> undo) {}
 
@@ -143,7 +143,7 @@ final class ChangePlan {
     private final LocalHost host;
     private final SecureRandom random;
     private final List<String> warnings = new ArrayList<>();
-    private final List<Objection> problems = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
 
     ChangePlan(StoredConfig stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
         this.files = files;
@@ -160,13 +160,13 @@ final class ChangePlan {
         if (intent.edit().isEmpty()) return ofRoster(intent, present);
         if (stored.conf().inlineKey().isPresent())
             object(
-                    Kind.EDIT_REFUSED,
+                    Code.EDIT_REFUSED,
                     "corosync.conf contains the key, which everybody could read in the store; move it to a key file on"
                             + " every node first");
         ConfEdit edit = intent.edit().get();
         EditedConf edited = ConfEditor.edit(stored.conf(), edit, stored.roster().retiredIds(), host::resolve);
         warnings.addAll(edited.warnings());
-        for (Problem each : edited.problems()) if (each.isError()) object(Kind.EDIT_REFUSED, each.message());
+        for (Problem each : edited.problems()) if (each.isError()) object(Code.EDIT_REFUSED, each.message());
         CorosyncConf fresh = edited.conf();
         if (fresh == null) return planned(intent, "", before, Optional.empty(), false, 0);
         String text = fresh.text();
@@ -298,7 +298,7 @@ final class ChangePlan {
         if (device.isEmpty()) return roster;
         if (roster.nodes().isEmpty()) {
             object(
-                    Kind.NO_CERTIFICATE,
+                    Code.NO_CERTIFICATE,
                     "no node has a certificate, so the key for the quorum device cannot be distributed;"
                             + " run 'quorate updatecerts' first");
             return roster;
@@ -350,7 +350,7 @@ final class ChangePlan {
                     Digests.ofKey(key),
                     Base64.getEncoder().encodeToString(KeyEnvelope.seal(key, roster.certificates(), random)));
         } catch (ClusterException unfit) {
-            object(Kind.NO_CERTIFICATE, String.valueOf(unfit.getMessage()));
+            object(Code.NO_CERTIFICATE, String.valueOf(unfit.getMessage()));
             return new SealedKey("", "");
         } finally {
             Arrays.fill(key, (byte) 0);
@@ -364,15 +364,15 @@ final class ChangePlan {
         String message = "the key cannot be given to " + String.join(", ", without)
                 + " safely, which have no certificate that the cluster knows";
         if (edit instanceof ConfEdit.RotateKey)
-            object(Kind.NO_CERTIFICATE, message + "; replace the key file on every node by hand and reload");
+            object(Code.NO_CERTIFICATE, message + "; replace the key file on every node by hand and reload");
         else
             warnings.add("the key was not replaced: " + message
                     + "; whoever has the old one can still listen, so replace the key files by hand");
         return false;
     }
 
-    private void object(Kind kind, String message) {
-        problems.add(new Objection(self, kind, message));
+    private void object(Code code, String message) {
+        problems.add(Problem.error(self, code, message));
     }
 
     private static int watchedLink(ConfEdit edit) {

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.RequestGroup;
+import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
-import org.quorate.core.reconfig.Objection.Kind;
 
 /** What the node that makes a change asks all members, as JSON. */
 sealed interface ChangeRequest {
@@ -112,11 +112,12 @@ sealed interface ChangeRequest {
      * @param probed what it has found on new links; empty if it cannot probe links
      * @param concerns about the new timeouts; an older release sends none, and ignores them
      */
-    record CheckResult(List<Objection> problems, Optional<List<ProbedLink>> probed, List<Concern> concerns) {
+    record CheckResult(List<Problem> problems, Optional<List<ProbedLink>> probed, List<Concern> concerns) {
         private static final int MAX_PROBLEMS = 64;
+
         private static final int MAX_PROBED = 8 * 1024;
 
-        CheckResult(List<Objection> problems, Optional<List<ProbedLink>> probed) {
+        CheckResult(List<Problem> problems, Optional<List<ProbedLink>> probed) {
             this(problems, probed, List.of());
         }
 
@@ -128,8 +129,10 @@ sealed interface ChangeRequest {
                                     .limit(MAX_PROBLEMS)
                                     .map(each -> new StrictJson()
                                             .with("node", each.node())
-                                            .with("kind", each.kind().name())
-                                            .with("message", each.message()))
+                                            .with("kind", each.code().general().name())
+                                            .with(
+                                                    "message",
+                                                    ChangeErrors.cut(each).message()))
                                     .toList());
             if (!concerns.isEmpty())
                 json.withObjects(
@@ -156,16 +159,17 @@ sealed interface ChangeRequest {
         static CheckResult decode(byte[] reply) throws Malformed {
             StrictJson in = StrictJson.parse(reply, RequestGroup.MAX_BYTES, 8 * MAX_PROBED)
                     .upToFormat(FORMAT);
-            List<Objection> problems = new ArrayList<>();
+            List<Problem> problems = new ArrayList<>();
             for (StrictJson each : in.objects("objections", MAX_PROBLEMS))
-                problems.add(new Objection(
+                problems.add(Problem.error(
                         (int) each.number("node", 0, 65_535),
-                        kind(each.string("kind", 64)),
-                        each.string("message", Objection.MAX_CHARS)));
+                        code(each.string("kind", 64)),
+                        each.string("message", ChangeErrors.MAX_MESSAGE_CHARS)));
             List<Concern> concerns = new ArrayList<>();
             if (in.has("concerns"))
                 for (StrictJson each : in.objects("concerns", MAX_PROBLEMS))
-                    concerns.add(new Concern(each.string("message", Objection.MAX_CHARS), each.isTrue("severe")));
+                    concerns.add(
+                            new Concern(each.string("message", ChangeErrors.MAX_MESSAGE_CHARS), each.isTrue("severe")));
             if (!in.has("probed")) return new CheckResult(problems, Optional.empty(), concerns);
             List<ProbedLink> probed = new ArrayList<>();
             for (StrictJson each : in.objects("probed", MAX_PROBED))
@@ -179,9 +183,8 @@ sealed interface ChangeRequest {
         }
 
         /** A problem that only a newer release knows is a problem all the same. */
-        private static Kind kind(String name) {
-            for (Kind each : Kind.values()) if (each.name().equals(name)) return each;
-            return Kind.INVALID_HERE;
+        private static Problem.Code code(String name) {
+            return Problem.Code.named(name).orElse(Problem.Code.INVALID_HERE);
         }
     }
 }

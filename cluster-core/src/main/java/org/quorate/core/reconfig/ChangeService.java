@@ -34,6 +34,8 @@ import org.quorate.NodeId;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.Roster;
@@ -41,7 +43,6 @@ import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Purpose;
-import org.quorate.core.reconfig.Objection.Kind;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
@@ -222,7 +223,7 @@ public final class ChangeService implements AutoCloseable {
                 Duration rest = Duration.ofNanos(deadline - System.nanoTime());
                 try {
                     if (rest.isNegative())
-                        throw refused(Kind.BUSY, "another change of this node has taken too long; nothing has changed");
+                        throw refused(Code.BUSY, "another change of this node has taken too long; nothing has changed");
                     result.complete(task.apply(options.timeout(rest)));
                 } catch (Throwable failure) {
                     result.completeExceptionally(changes.isShutdown() ? ChangeErrors.over() : failure);
@@ -232,13 +233,13 @@ public final class ChangeService implements AutoCloseable {
             result.completeExceptionally(
                     changes.isShutdown()
                             ? ChangeErrors.over()
-                            : refused(Kind.BUSY, "this node already has " + MAX_WAITING + " changes to make"));
+                            : refused(Code.BUSY, "this node already has " + MAX_WAITING + " changes to make"));
         }
         return result;
     }
 
-    private ClusterException refused(Kind kind, String message) {
-        return ChangeErrors.of(List.of(new Objection(self, kind, message)), "");
+    private ClusterException refused(Code code, String message) {
+        return ChangeErrors.of(List.of(Problem.error(self, code, message)), "");
     }
 
     /** Makes a change on all nodes. A link that does not come up on all members is taken back by a second change. */
@@ -271,7 +272,7 @@ public final class ChangeService implements AutoCloseable {
             if (listed.isPresent()
                     && cluster.online().contains(listed.get().id().value()))
                 throw refused(
-                        Kind.NODE_ONLINE,
+                        Code.NODE_ONLINE,
                         "node " + request.name() + " is online, so no other machine can replace it; stop it first");
             boolean hasNoVotesYet = listed.isEmpty() && canHaveNoVotes(config);
             ChangeIntent intent = new ChangeIntent(
@@ -315,10 +316,10 @@ public final class ChangeService implements AutoCloseable {
             int id = listed.get().id().value();
             if (id == self)
                 throw refused(
-                        Kind.EDIT_REFUSED, "this is node " + name + " itself; let it leave instead ('quorate leave')");
+                        Code.EDIT_REFUSED, "this is node " + name + " itself; let it leave instead ('quorate leave')");
             if (cluster.online().contains(id) && !options.isForced())
                 throw refused(
-                        Kind.NODE_ONLINE,
+                        Code.NODE_ONLINE,
                         "node " + name + " is online; remove it with force, which stops it"
                                 + (cluster.online().size() > 2
                                         ? ", or stop it first"

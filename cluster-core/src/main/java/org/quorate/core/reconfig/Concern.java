@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+
 /**
  * What a member expects to go wrong with new timeouts.
  *
@@ -8,6 +9,7 @@ package org.quorate.core.reconfig;
  */
 record Concern(String message, boolean isSevere) {
     Concern {
-        if (message.length() > Objection.MAX_CHARS) message = message.substring(0, Objection.MAX_CHARS);
+        if (message.length() > ChangeErrors.MAX_MESSAGE_CHARS)
+            message = message.substring(0, ChangeErrors.MAX_MESSAGE_CHARS);
     }
 }

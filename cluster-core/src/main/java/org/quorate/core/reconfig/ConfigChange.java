@@ -31,12 +31,12 @@ import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Planned;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
-import org.quorate.core.reconfig.Objection.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +63,7 @@ final class ConfigChange {
     private static final Set<Code> NOT_MADE =
             EnumSet.of(Code.CONFLICT, Code.NOT_FOUND, Code.READ_ONLY, Code.QUEUE_FULL);
     /** What ends by itself. */
-    private static final Set<String> PASSING = Set.of(Kind.BUSY.name(), Kind.MEMBERSHIP_CHANGED.name());
+    private static final Set<String> PASSING = Set.of(Problem.Code.BUSY.name(), Problem.Code.MEMBERSHIP_CHANGED.name());
 
     /** How far a change is, for {@link Progress}. */
     private enum Step {
@@ -141,8 +141,8 @@ final class ConfigChange {
         }
     }
 
-    private Objection problem(Kind kind, String message) {
-        return new Objection(cluster.self(), kind, message);
+    private Problem problem(Problem.Code code, String message) {
+        return Problem.error(cluster.self(), code, message);
     }
 
     /**
@@ -185,7 +185,7 @@ final class ConfigChange {
         checkVersion(stored.version());
         Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(intent, present);
         warnings.addAll(planned.warnings());
-        List<Objection> problems = new ArrayList<>(planned.problems());
+        List<Problem> problems = new ArrayList<>(planned.problems());
         Optional<CommittedConfig> next = planned.next();
         try {
             if (next.isPresent()) problems.addAll(check(stored, planned, next.get()));
@@ -206,11 +206,11 @@ final class ConfigChange {
         long required = options.requiredVersion().orElse(version);
         if (required != version && !intent.isUndo())
             throw refused(
-                    Kind.VERSION_DIFFERS,
+                    Problem.Code.VERSION_DIFFERS,
                     "the configuration has version " + version + ", not " + required + "; look at it and try again");
     }
 
-    private ChangeReport report(StoredConfig stored, Planned planned, List<Objection> problems) {
+    private ChangeReport report(StoredConfig stored, Planned planned, List<Problem> problems) {
         return new ChangeReport(
                 planned.what(),
                 options.isDryRun()
@@ -223,18 +223,18 @@ final class ConfigChange {
     }
 
     /** Nodes that do not take part keep their ids, by which they are declared as prepared. */
-    private List<Objection> named(List<Objection> problems) {
+    private List<Problem> named(List<Problem> problems) {
         return problems.stream()
-                .map(each -> each.kind() == Kind.NOT_TAKING_PART
+                .map(each -> each.code() == Problem.Code.NOT_TAKING_PART
                         ? each
-                        : new Objection(each.node(), each.kind(), names.in(each.message())))
+                        : Problem.error(each.node(), each.code(), names.in(each.message())))
                 .toList();
     }
 
     private Optional<CommittedConfig> latest() {
         if (!cluster.isQuorate())
             throw refused(
-                    Kind.NOT_QUORATE,
+                    Problem.Code.NOT_QUORATE,
                     "the configuration cannot be changed: the cluster has no quorum; start the missing nodes, or, if"
                             + " they are off for certain, lower the expected votes with 'quorate expected'");
         try {
@@ -244,18 +244,18 @@ final class ConfigChange {
             return CommittedConfig.in(cluster.latest(timeout));
         } catch (ClusterException readOnly) {
             if (readOnly.code() != Code.READ_ONLY) throw readOnly;
-            throw refused(Kind.NOT_READY, "the configuration is in the store, and " + readOnly.getMessage());
+            throw refused(Problem.Code.NOT_READY, "the configuration is in the store, and " + readOnly.getMessage());
         }
     }
 
-    private ChangeException refused(Kind kind, String message) {
-        return ChangeErrors.of(List.of(problem(kind, message)), "");
+    private ChangeException refused(Problem.Code code, String message) {
+        return ChangeErrors.of(List.of(problem(code, message)), "");
     }
 
     // all members check the change
 
-    private List<Objection> check(StoredConfig stored, Planned planned, CommittedConfig next) {
-        List<Objection> problems = new ArrayList<>();
+    private List<Problem> check(StoredConfig stored, Planned planned, CommittedConfig next) {
+        List<Problem> problems = new ArrayList<>();
         if (planned.needsReload()) strangers(planned.removed()).ifPresent(problems::add);
         if (intent.changesDevice() && !options.isForced())
             problems.addAll(DeviceChecks.offline(stored.settings(), cluster.online()));
@@ -280,7 +280,7 @@ final class ConfigChange {
                     unprobed.remove(node);
                 });
             } catch (Malformed wrong) {
-                problems.add(new Objection(node, Kind.INVALID_HERE, "node " + node + " sent an invalid reply"));
+                problems.add(Problem.error(node, Problem.Code.INVALID_HERE, "node " + node + " sent an invalid reply"));
                 unprobed.remove(node);
             }
         }
@@ -292,29 +292,30 @@ final class ConfigChange {
         return problems;
     }
 
-    private Optional<Objection> weigh(int node, Concern concern) {
+    private Optional<Problem> weigh(int node, Concern concern) {
         if (concern.isSevere() && intent.setsTimes() && !options.isForced())
-            return Optional.of(new Objection(node, Kind.TIMES_UNFIT, concern.message() + ", or force the change"));
+            return Optional.of(
+                    Problem.error(node, Problem.Code.TIMES_UNFIT, concern.message() + ", or force the change"));
         warnings.add(concern.message());
         return Optional.empty();
     }
 
-    private static List<Objection> missing(Replies replies) {
-        List<Objection> problems = new ArrayList<>();
+    private static List<Problem> missing(Replies replies) {
+        List<Problem> problems = new ArrayList<>();
         for (Replies.Failure each : replies.failed())
-            problems.add(new Objection(
+            problems.add(Problem.error(
                     each.member().node().value(),
-                    Kind.INVALID_HERE,
+                    Problem.Code.INVALID_HERE,
                     "node " + each.member().node() + ": " + each.message()));
         if (!replies.departed().isEmpty())
-            problems.add(new Objection(
+            problems.add(Problem.error(
                     0,
-                    Kind.MEMBERSHIP_CHANGED,
+                    Problem.Code.MEMBERSHIP_CHANGED,
                     "nodes " + nodes(replies.departed()) + " have left meanwhile; nothing has changed, try again"));
         if (!replies.timedOut().isEmpty())
-            problems.add(new Objection(
+            problems.add(Problem.error(
                     0,
-                    Kind.TIME_LIMIT,
+                    Problem.Code.TIME_LIMIT,
                     "nodes " + nodes(replies.timedOut()) + " have not answered in time; nothing has changed"));
         return problems;
     }
@@ -324,7 +325,7 @@ final class ConfigChange {
     }
 
     /** Nodes that do not take part have to get the new file by hand. Waits for nodes that have just started. */
-    private Optional<Objection> strangers(int removed) {
+    private Optional<Problem> strangers(int removed) {
         long end = clock.getAsLong() + Math.min(STARTUP.toNanos(), remaining().toNanos());
         while (true) {
             SortedSet<Integer> strangers = cluster.online();
@@ -334,7 +335,7 @@ final class ConfigChange {
             if (strangers.isEmpty()) return Optional.empty();
             if (clock.getAsLong() > end)
                 return Optional.of(problem(
-                        Kind.NOT_TAKING_PART,
+                        Problem.Code.NOT_TAKING_PART,
                         "nodes " + strangers.stream().map(String::valueOf).collect(Collectors.joining(", "))
                                 + " do not take part in changes (a Corosync daemon, or an agent with a configuration of"
                                 + " its own): put the new corosync.conf in place there, and name them as prepared"));
@@ -375,7 +376,7 @@ final class ConfigChange {
             isProbing = true;
         } catch (ClusterException taken) {
             if (taken.code() != Code.CONFLICT) throw taken;
-            throw refused(Kind.BUSY, "another node is changing links just now; try again when it has finished");
+            throw refused(Problem.Code.BUSY, "another node is changing links just now; try again when it has finished");
         }
     }
 
@@ -404,10 +405,11 @@ final class ConfigChange {
             isSent = !NOT_MADE.contains(failed.code());
             if (failed.code() == Code.CONFLICT || failed.code() == Code.NOT_FOUND)
                 throw refused(
-                        Kind.BASE_DIFFERS,
+                        Problem.Code.BASE_DIFFERS,
                         "the configuration has changed since the change was requested; look at it and try again");
-            if (!isSent) throw refused(Kind.NOT_READY, "nothing has changed: " + failed.getMessage());
-            throw refused(Kind.UNDECIDED, "it is not known whether the change was made: " + failed.getMessage());
+            if (!isSent) throw refused(Problem.Code.NOT_READY, "nothing has changed: " + failed.getMessage());
+            throw refused(
+                    Problem.Code.UNDECIDED, "it is not known whether the change was made: " + failed.getMessage());
         }
     }
 
@@ -417,7 +419,7 @@ final class ConfigChange {
             if (planned.removed() != 0) retire(planned.removed());
             progress(Step.INSTALLING);
             ChangeRequest install = new ChangeRequest.Install((int) remaining().toMillis());
-            for (Objection each : problems(install, remaining(), Kind.STORAGE)) warnings.add(each.message());
+            for (Problem each : problems(install, remaining(), Problem.Code.STORAGE)) warnings.add(each.message());
             if (!planned.needsReload() || planned.removed() == cluster.self()) return; // the others reload without it
             awaitDeparture(planned.removed());
             progress(Step.RELOADING);
@@ -438,19 +440,19 @@ final class ConfigChange {
         }
     }
 
-    private List<Objection> problems(ChangeRequest request, Duration timeout, Kind kind) {
+    private List<Problem> problems(ChangeRequest request, Duration timeout, Problem.Code code) {
         Replies replies = cluster.ask(request.encode(), timeout);
-        List<Objection> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (GroupMessage reply : replies.replies())
             if (!reply.text().isEmpty())
-                problems.add(new Objection(reply.sender().node().value(), kind, reply.text()));
+                problems.add(Problem.error(reply.sender().node().value(), code, reply.text()));
         for (Replies.Failure each : replies.failed())
-            problems.add(new Objection(
-                    each.member().node().value(), kind, "node " + each.member().node() + ": " + each.message()));
+            problems.add(Problem.error(
+                    each.member().node().value(), code, "node " + each.member().node() + ": " + each.message()));
         if (!replies.timedOut().isEmpty())
-            problems.add(new Objection(
+            problems.add(Problem.error(
                     0,
-                    Kind.UNDECIDED,
+                    Problem.Code.UNDECIDED,
                     "nodes " + nodes(replies.timedOut())
                             + " have not confirmed the change yet; they follow as soon as they can"));
         return problems;
@@ -463,10 +465,10 @@ final class ConfigChange {
 
     private void watch(Planned planned) {
         progress(Step.WATCHING);
-        List<Objection> down = new ArrayList<>(problems(
+        List<Problem> down = new ArrayList<>(problems(
                 new ChangeRequest.AwaitLink(planned.watchedLink(), (int) context.linkTimeout.toMillis()),
                 context.linkTimeout.plus(DEPARTURE),
-                Kind.LINK_DOWN));
+                Problem.Code.LINK_DOWN));
         if (down.isEmpty() || intent.isUndo()) return;
         if (options.isForced() || planned.undo().isEmpty()) {
             down.forEach(each -> warnings.add(each.message()));
@@ -481,7 +483,7 @@ final class ConfigChange {
         } catch (ClusterException failed) {
             end = "the change could not be taken back: " + failed.getMessage();
         }
-        down.add(problem(Kind.LINK_DOWN, end));
+        down.add(problem(Problem.Code.LINK_DOWN, end));
         throw ChangeErrors.of(named(down), "");
     }
 }

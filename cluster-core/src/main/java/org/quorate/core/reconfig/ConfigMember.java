@@ -16,9 +16,10 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RequestHandler;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
-import org.quorate.core.reconfig.Objection.Kind;
 
 /** Answers the node that makes a change. Thread-safe. */
 final class ConfigMember implements RequestHandler {
@@ -71,14 +72,14 @@ final class ConfigMember implements RequestHandler {
     // whether the new configuration is good for this node
 
     private CheckResult check(ChangeRequest.Check check) throws InterruptedException {
-        List<Objection> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         try {
             CommittedConfig.in(cluster.latest(STORE)).ifPresent(keeper::install);
             StoredConfig stored = files.read();
             if (!stored.digest().equals(check.base()))
                 object(
                         problems,
-                        Kind.BASE_DIFFERS,
+                        Code.BASE_DIFFERS,
                         "has another configuration in its data directory than the one that is to be changed; look at the"
                                 + " differences");
             ClusterConfig before = stored.settings();
@@ -99,13 +100,13 @@ final class ConfigMember implements RequestHandler {
                     linkProbing.get().run(before, after, check.probing().get());
             return new CheckResult(probed.problems(), probed.probed(), concerns);
         } catch (ClusterException wrong) {
-            object(problems, Kind.INVALID_HERE, ": " + wrong.getMessage());
+            object(problems, Code.INVALID_HERE, ": " + wrong.getMessage());
             return new CheckResult(problems, Optional.empty());
         }
     }
 
     /** Only new addresses are checked: the present ones work. */
-    private void address(List<Objection> problems, int link, String address, ClusterConfig before) {
+    private void address(List<Problem> problems, int link, String address, ClusterConfig before) {
         String former = before.node(NodeId.of(cluster.self()))
                 .map(node -> node.addresses().get(link))
                 .orElse(null);
@@ -113,9 +114,9 @@ final class ConfigMember implements RequestHandler {
         boolean isLocal = host.resolve(address).stream()
                 .anyMatch(each -> each.isLoopbackAddress() || host.addresses().contains(each));
         if (!isLocal)
-            problems.add(new Objection(
+            problems.add(Problem.error(
                     cluster.self(),
-                    Kind.ADDRESS_NOT_LOCAL,
+                    Code.ADDRESS_NOT_LOCAL,
                     "the address " + address + " on link " + link + " is not a local address of node " + cluster.self()
                             + "; it has: "
                             + String.join(
@@ -126,27 +127,27 @@ final class ConfigMember implements RequestHandler {
                                             .toList())));
     }
 
-    private void checkKey(List<Objection> problems, CommittedConfig.SealedKey key) {
+    private void checkKey(List<Problem> problems, CommittedConfig.SealedKey key) {
         try {
             Arrays.fill(files.opened(key), (byte) 0);
         } catch (ClusterException wrong) {
-            object(problems, Kind.KEY_UNREADABLE, ": " + wrong.getMessage());
+            object(problems, Code.KEY_UNREADABLE, ": " + wrong.getMessage());
         }
     }
 
-    private void checkDisk(List<Objection> problems, String text) {
+    private void checkDisk(List<Problem> problems, String text) {
         try {
             files.checkRoom(text);
         } catch (IOException failed) {
             object(
                     problems,
-                    Kind.STORAGE,
+                    Code.STORAGE,
                     "cannot write the configuration (" + failed + "); check the space and the permissions of its disk");
         }
     }
 
-    private void object(List<Objection> problems, Kind kind, String message) {
+    private void object(List<Problem> problems, Code code, String message) {
         String space = message.startsWith(":") ? "" : " ";
-        problems.add(new Objection(cluster.self(), kind, "node " + cluster.self() + space + message));
+        problems.add(Problem.error(cluster.self(), code, "node " + cluster.self() + space + message));
     }
 }

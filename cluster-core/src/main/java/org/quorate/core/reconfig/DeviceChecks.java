@@ -13,7 +13,8 @@ import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.reconfig.Objection.Kind;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 
 /** What is checked before a quorum device is added or removed. */
 final class DeviceChecks {
@@ -26,12 +27,12 @@ final class DeviceChecks {
     }
 
     /** Objects to each offline node: if it is only cut off, it still counts votes by the old rule. */
-    static List<Objection> offline(ClusterConfig config, Set<Integer> online) {
+    static List<Problem> offline(ClusterConfig config, Set<Integer> online) {
         return config.nodes().stream()
                 .filter(node -> !online.contains(node.id().value()))
-                .map(node -> new Objection(
+                .map(node -> Problem.error(
                         0,
-                        Kind.NODE_OFFLINE,
+                        Code.NODE_OFFLINE,
                         "node " + node.displayName() + " is offline; start it, or confirm with force that it is off"))
                 .toList();
     }
@@ -59,7 +60,7 @@ final class DeviceChecks {
     }
 
     /** Objects if this node cannot connect to the device of {@code config}. Blocks for up to 3 s for each address. */
-    static Optional<Objection> unreachable(ClusterConfig config, int self, LocalHost host) {
+    static Optional<Problem> unreachable(ClusterConfig config, int self, LocalHost host) {
         String name = config.quorumOptions().getOrDefault("device.net.host", "");
         String written = config.quorumOptions().get("device.net.port");
         int port = written == null ? Arbiter.DEFAULT_PORT : Integer.parseInt(written);
@@ -72,9 +73,9 @@ final class DeviceChecks {
                 why = String.valueOf(failed.getMessage());
             }
         }
-        return Optional.of(new Objection(
+        return Optional.of(Problem.error(
                 self,
-                Kind.DEVICE_UNREACHABLE,
+                Code.DEVICE_UNREACHABLE,
                 "node " + self + " cannot connect to the quorum device at " + name + ", port " + port + " (" + why
                         + "); check that it is running, and the firewalls"));
     }

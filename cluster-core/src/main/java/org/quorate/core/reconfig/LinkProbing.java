@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
-import org.quorate.core.reconfig.Objection.Kind;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.spi.LinkProbes;
 
@@ -44,7 +45,7 @@ final class LinkProbing implements AutoCloseable {
      * timeout. Goes on answering the others until {@link #close}.
      */
     CheckResult run(ClusterConfig before, ClusterConfig after, ProbeSettings settings) throws InterruptedException {
-        List<Objection> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         List<ProbeWindow> windows = begin(before, after, settings, problems);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.millis());
         while (true) {
@@ -57,7 +58,7 @@ final class LinkProbing implements AutoCloseable {
     }
 
     private synchronized List<ProbeWindow> begin(
-            ClusterConfig before, ClusterConfig after, ProbeSettings settings, List<Objection> problems) {
+            ClusterConfig before, ClusterConfig after, ProbeSettings settings, List<Problem> problems) {
         close();
         Collection<InetSocketAddress> bound =
                 node.addresses(before).getOrDefault(self, new TreeMap<>()).values();
@@ -75,7 +76,7 @@ final class LinkProbing implements AutoCloseable {
             }
         }
         for (String each : errors)
-            problems.add(new Objection(self, Kind.ADDRESS_UNUSABLE, "node " + self + ": " + each));
+            problems.add(Problem.error(self, Code.ADDRESS_UNUSABLE, "node " + self + ": " + each));
         return List.copyOf(open);
     }
 

@@ -7,7 +7,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.quorate.core.reconfig.Objection.Kind;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 
 /**
  * The results of all members. A pair of nodes counts if both have probed the link; a node that could not has reported why.
@@ -51,8 +52,8 @@ final class ProbeResults {
     }
 
     /** Returns a problem for each pair and direction that does not work. */
-    List<Objection> problems() {
-        List<Objection> all = new ArrayList<>();
+    List<Problem> problems() {
+        List<Problem> all = new ArrayList<>();
         pairs.forEach((pair, known) -> {
             if (!known.lowSays || !known.highSays) return;
             String link = "link " + pair.link + " carries ";
@@ -73,12 +74,12 @@ final class ProbeResults {
         return all;
     }
 
-    private static Objection oneWay(String link, int from, int to) {
+    private static Problem oneWay(String link, int from, int to) {
         return of(to, link + "no packets from node " + from + " to node " + to + "; check the firewall of node " + to);
     }
 
-    private static Objection of(int node, String message) {
-        return new Objection(node, Kind.LINK_UNREACHABLE, message);
+    private static Problem of(int node, String message) {
+        return Problem.error(node, Code.NEW_LINK_UNREACHABLE, message);
     }
 
     /** What to warn of if nodes of the ring have not probed anything; empty if all have. */

@@ -1,6 +1,7 @@
 package org.quorate.core.reconfig;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.quorate.core.config.Problem;
+import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.SealedDevice;
 import org.quorate.core.formats.Samples;
@@ -37,9 +40,16 @@ class ChangeSamplesTest {
     @Test
     void findings() {
         CheckResult findings = new CheckResult(
-                List.of(new Objection(2, Objection.Kind.STORAGE, "the disk is full")),
+                List.of(Problem.error(2, Code.STORAGE, "the disk is full")),
                 Optional.of(List.of(new ProbedLink(1, 3, true, false, 1400))));
         MESSAGES.assertBothWays("findings", findings, CheckResult::encode, CheckResult::decode);
+    }
+
+    @Test
+    void aLongMessageIsCutSoThatTheReplyIsAccepted() throws Exception {
+        CheckResult sent = new CheckResult(List.of(Problem.error(2, Code.STORAGE, "x".repeat(2001))), Optional.empty());
+        assertThat(CheckResult.decode(sent.encode()).problems())
+                .containsExactly(Problem.error(2, Code.STORAGE, "x".repeat(2000)));
     }
 
     @Test

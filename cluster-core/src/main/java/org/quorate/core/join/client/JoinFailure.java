@@ -3,11 +3,9 @@ package org.quorate.core.join.client;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.NodeId;
 
 /** A failed join. This host is unchanged. */
 public final class JoinFailure extends ClusterException {
@@ -43,20 +41,11 @@ public final class JoinFailure extends ClusterException {
                         .filter(org.quorate.core.config.Problem::isError)
                         .map(org.quorate.core.config.Problem::message)
                         .collect(Collectors.joining("; also: ")),
-                problems.stream().map(JoinFailure::shown).toList(),
+                problems.stream().map(org.quorate.core.config.Problem::toApi).toList(),
                 false,
                 null);
         this.why = Why.CHECKS_FAILED;
         this.problems = List.copyOf(problems);
-    }
-
-    private static ClusterException.Problem shown(org.quorate.core.config.Problem found) {
-        return new ClusterException.Problem(
-                found.code().general().name(),
-                found.isError(),
-                found.code().isForceable(),
-                found.node() == 0 ? Optional.empty() : Optional.of(NodeId.of(found.node())),
-                found.message());
     }
 
     /** Returns why the join failed. */
