@@ -15,7 +15,7 @@ public sealed interface ConfEdit {
     String phrase();
 
     /** Adds a node. */
-    record AddNode(NodeAddition.Request request) implements ConfEdit {
+    record AddNode(CandidateNode request) implements ConfEdit {
         @Override
         public String phrase() {
             return "adding node " + request.name();

@@ -24,6 +24,14 @@ public record LinkParameter(String address, int priority, int port) {
 
     /** Refuses invalid addresses, priorities and ports. */
     public LinkParameter {
+        checkAddress(address);
+        if (priority < 0 || priority > MAX_PRIORITY)
+            throw refused("the priority " + priority + " of a link is not in 0.." + MAX_PRIORITY);
+        if (port < 0 || port > MAX_PORT) throw refused("the port " + port + " of a link is not in 1.." + MAX_PORT);
+    }
+
+    /** Throws a {@link ClusterException} if {@code address} is neither a numeric address nor a host name. */
+    static void checkAddress(String address) {
         if (address.isEmpty()) throw refused("a link has no address; use a numeric address or a host name");
         if (address.length() > MAX_ADDRESS_CHARS)
             throw refused("the address of a link has " + address.length() + " characters; host names have at most "
@@ -31,9 +39,6 @@ public record LinkParameter(String address, int priority, int port) {
         if (!AddressBook.isAddress(address))
             throw refused("\"" + address + "\" is neither a numeric address nor a host name"
                     + (address.startsWith("[") ? "; write IPv6 addresses without brackets" : ""));
-        if (priority < 0 || priority > MAX_PRIORITY)
-            throw refused("the priority " + priority + " of a link is not in 0.." + MAX_PRIORITY);
-        if (port < 0 || port > MAX_PORT) throw refused("the port " + port + " of a link is not in 1.." + MAX_PORT);
     }
 
     /** Returns a copy with another address. */

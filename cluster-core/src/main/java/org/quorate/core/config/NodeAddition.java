@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -13,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
 import org.quorate.IpVersion;
 import org.quorate.NodeId;
 import org.quorate.core.config.ConfSection.ConfKey;
@@ -34,50 +34,17 @@ public final class NodeAddition {
 
     private final ConfSection file;
     private final List<ConfSection> nodes;
-    private final Request request;
+    private final CandidateNode request;
     private final Set<Integer> retiredIds;
     private final AddressBook book;
     private final List<Problem> problems = new ArrayList<>();
 
-    private NodeAddition(ConfSection file, Request request, Set<Integer> retiredIds, AddressBook book) {
+    private NodeAddition(ConfSection file, CandidateNode request, Set<Integer> retiredIds, AddressBook book) {
         this.file = file;
         this.retiredIds = retiredIds;
         this.nodes = ConfValues.ofTop("", file, "nodelist").inner("node");
         this.request = request;
         this.book = book;
-    }
-
-    /**
-     * The node to add.
-     *
-     * @param name the name of the node
-     * @param nodeId its ID; empty for the lowest free one
-     * @param votes its votes, 0 or more; empty for 1
-     * @param links its addresses by link; priorities are ignored
-     * @param address its only address, if the link is not given; empty if {@code links} are given
-     * @param apiVersion the version of the join protocol that it supports
-     * @param force whether to replace a node of the same name with the same ID and votes
-     */
-    public record Request(
-            String name,
-            OptionalInt nodeId,
-            OptionalInt votes,
-            SortedMap<Integer, LinkParameter> links,
-            Optional<String> address,
-            int apiVersion,
-            boolean force) {
-        /** Throws an {@link IllegalArgumentException} for an invalid ID or number of votes. */
-        public Request {
-            nodeId.ifPresent(NodeId::of);
-            if (votes.isPresent() && votes.getAsInt() < 0)
-                throw new IllegalArgumentException("a node cannot have " + votes.getAsInt() + " votes");
-            links = new TreeMap<>(links);
-        }
-
-        /** Returns a copy with {@code newVotes}. */
-        public Request withVotes(int newVotes) {
-            return new Request(name, nodeId, OptionalInt.of(newVotes), links, address, apiVersion, force);
-        }
     }
 
     /**
@@ -94,34 +61,51 @@ public final class NodeAddition {
      * @param file a configuration that {@link CorosyncConf} has parsed
      * @param resolver returns the addresses of a host name or numeric address; none if it cannot be resolved
      */
-    public static Outcome of(ConfSection file, Request request, Function<String, List<InetAddress>> resolver) {
+    public static Outcome of(ConfSection file, CandidateNode request, Function<String, List<InetAddress>> resolver) {
         return of(file, request, Set.of(), resolver);
     }
 
     /** Adds a node. It gets one of {@code retiredIds}, the IDs of removed nodes, only on request. */
     public static Outcome of(
-            ConfSection file, Request request, Set<Integer> retiredIds, Function<String, List<InetAddress>> resolver) {
+            ConfSection file,
+            CandidateNode request,
+            Set<Integer> retiredIds,
+            Function<String, List<InetAddress>> resolver) {
         String version = ConfValues.ofTop("", file, "totem").text("ip_version", IpVersion.IPV6_4.confName());
         AddressBook book = new AddressBook(IpVersion.ofConfName(version), resolver);
         return new NodeAddition(file, request, retiredIds, book).outcome();
     }
 
+    /** Returns the first value that is invalid in any cluster. */
+    private Optional<String> invalidValue() {
+        try {
+            request.links().values().forEach(LinkParameter::checkAddress);
+            request.nodeId().ifPresent(NodeId::of);
+        } catch (ClusterException | IllegalArgumentException wrong) {
+            return Optional.of(String.valueOf(wrong.getMessage()));
+        }
+        int votes = request.votes().orElse(0);
+        return votes < 0 ? Optional.of("a node cannot have " + votes + " votes") : Optional.empty();
+    }
+
     private Outcome outcome() {
+        Optional<String> invalid = invalidValue();
+        if (invalid.isPresent()) return new Outcome(null, List.of(Problem.error(Code.CONFIGURATION, invalid.get())));
         problems.addAll(AdditionCheck.problems(file, book));
         NameRule.NODE
-                .problemOf(request.name)
-                .ifPresent(problem -> found(Code.NAME_INVALID, NameRule.NODE.message(problem, request.name)));
-        if (request.apiVersion < API_VERSION - 1)
+                .problemOf(request.name())
+                .ifPresent(problem -> found(Code.NAME_INVALID, NameRule.NODE.message(problem, request.name())));
+        if (request.apiVersion() < API_VERSION - 1)
             found(
                     Code.NODE_TOO_OLD,
-                    request.name + " supports version " + request.apiVersion + " of the join protocol; at least "
+                    request.name() + " supports version " + request.apiVersion() + " of the join protocol; at least "
                             + (API_VERSION - 1) + " is required");
         Optional<ConfSection> listed =
-                nodes.stream().filter(node -> hasName(node, request.name)).findFirst();
+                nodes.stream().filter(node -> hasName(node, request.name())).findFirst();
         SortedMap<Integer, String> addresses = addresses();
         addresses.forEach((link, address) -> checkAddress(link, address, addresses.headMap(link)));
-        int votes = request.votes.orElse(
-                listed.map(node -> number(node, "quorum_votes", 1)).orElse(1));
+        int votes = request.votes()
+                .orElse(listed.map(node -> number(node, "quorum_votes", 1)).orElse(1));
         int id = nodeId(listed);
         listed.ifPresent(node -> checkEqual(node, id, votes));
         if (listed.isEmpty() && nodes.size() >= ClusterConfig.MAX_NODES)
@@ -134,34 +118,34 @@ public final class NodeAddition {
     private SortedMap<Integer, String> addresses() {
         SortedSet<Integer> existing = new TreeSet<>();
         nodes.forEach(node -> existing.addAll(AdditionCheck.addresses(node).keySet()));
-        Optional<String> one = request.address;
-        SortedMap<Integer, LinkParameter> links = request.links;
-        if (request.apiVersion == 0 && links.size() == 1 && one.isEmpty()) {
-            one = Optional.of(links.values().iterator().next().address());
+        String one = request.address();
+        SortedMap<Integer, String> links = request.links();
+        if (request.apiVersion() == 0 && links.size() == 1 && one.isEmpty()) {
+            one = links.values().iterator().next();
             links = new TreeMap<>();
         }
         TreeMap<Integer, String> addresses = new TreeMap<>();
         if (!links.isEmpty()) {
-            links.forEach((link, parameter) -> addresses.put(link, parameter.address()));
+            addresses.putAll(links);
             for (int link : existing)
                 if (!addresses.containsKey(link))
                     found(
                             Code.LINK_MISSING,
-                            "the cluster has link " + link + "; specify an address of " + request.name + " for it");
+                            "the cluster has link " + link + "; specify an address of " + request.name() + " for it");
             for (int link : addresses.keySet())
                 if (!existing.contains(link))
                     found(Code.LINK_UNKNOWN, "link " + link + " is given, but the cluster has only links " + existing);
         } else if (one.isEmpty()) {
             found(
                     Code.NO_ADDRESS,
-                    "no address is given for " + request.name + "; specify one for each of the links " + existing);
+                    "no address is given for " + request.name() + "; specify one for each of the links " + existing);
         } else if (existing.size() != 1) {
             found(
                     Code.LINK_AMBIGUOUS,
                     "one address is given without its link, but the cluster has links " + existing
                             + "; specify an address for each of them");
         } else {
-            addresses.put(existing.first(), one.get());
+            addresses.put(existing.first(), one);
         }
         return addresses;
     }
@@ -172,7 +156,7 @@ public final class NodeAddition {
                     Code.NEW_ADDRESS_UNKNOWN,
                     "the address " + address + " on link " + link + " cannot be resolved; use a numeric address");
         for (ConfSection node : nodes)
-            if (!hasName(node, request.name))
+            if (!hasName(node, request.name()))
                 AdditionCheck.addresses(node).forEach((other, used) -> {
                     if (book.same(address, used))
                         found(
@@ -194,9 +178,9 @@ public final class NodeAddition {
     private int nodeId(Optional<ConfSection> listed) {
         TreeMap<Integer, String> taken = new TreeMap<>();
         for (ConfSection node : nodes)
-            if (!hasName(node, request.name)) taken.put(number(node, "nodeid", 0), AdditionCheck.nameOf(node));
-        if (request.nodeId.isPresent()) {
-            int given = request.nodeId.getAsInt();
+            if (!hasName(node, request.name())) taken.put(number(node, "nodeid", 0), AdditionCheck.nameOf(node));
+        if (request.nodeId().isPresent()) {
+            int given = request.nodeId().getAsInt();
             String owner = taken.get(given);
             if (owner != null)
                 found(
@@ -212,22 +196,22 @@ public final class NodeAddition {
 
     private void checkEqual(ConfSection listed, int id, int votes) {
         boolean equal = id == number(listed, "nodeid", 0) && votes == number(listed, "quorum_votes", 1);
-        if (request.force && equal) return;
+        if (request.force() && equal) return;
         found(
                 Code.NAME_IN_USE,
-                "another node is already called " + request.name + "; it has id " + number(listed, "nodeid", 0)
+                "another node is already called " + request.name() + "; it has id " + number(listed, "nodeid", 0)
                         + " and " + number(listed, "quorum_votes", 1) + " votes; "
-                        + (request.force
+                        + (request.force()
                                 ? "a machine that replaces it needs the same id and votes, so specify these or none"
                                 : "choose another name (nodeName, --node-name). If this machine replaces that node, join"
                                         + " with force: with any token from one of its addresses, otherwise with a"
                                         + " member's password or a token for replacing it (createReplacementToken,"
-                                        + " 'quorate join-token --replace " + request.name + "')"));
+                                        + " 'quorate join-token --replace " + request.name() + "')"));
     }
 
     private ConfSection changed(Optional<ConfSection> listed, int id, int votes, SortedMap<Integer, String> addresses) {
         ConfSection node = listed.orElseGet(() -> ConfSection.of("node", List.of(), List.of()))
-                .with("name", request.name)
+                .with("name", request.name())
                 .with("nodeid", Integer.toString(id))
                 .with("quorum_votes", Integer.toString(votes));
         for (var each : addresses.entrySet()) node = node.with("ring" + each.getKey() + "_addr", each.getValue());

@@ -15,13 +15,14 @@ import org.quorate.ChangeReport;
 import org.quorate.ClusterException;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.JoinerKey;
-import org.quorate.core.join.server.RequestedAddition;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Pem;
 import org.quorate.core.reconfig.ChangeService;
@@ -83,8 +84,8 @@ final class ClusterAdmission implements Admission {
                             "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
                                     + " 'quorate status' and 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'"));
         StoredConfig config = config();
-        if (request.force()) online(config, request.name()).ifPresent(problems::add);
-        problems.addAll(RequestedAddition.of(
+        if (request.node().force()) online(config, request.node().name()).ifPresent(problems::add);
+        problems.addAll(NodeAddition.of(
                         config.conf().tree(),
                         again(config, request),
                         config.roster().retiredIds(),
@@ -108,21 +109,19 @@ final class ClusterAdmission implements Admission {
     }
 
     /** A node that is listed already and has the same key is making another attempt, which replaces the first. */
-    private static Applicant again(StoredConfig config, Applicant request) {
+    private static CandidateNode again(StoredConfig config, Applicant request) {
+        CandidateNode node = request.node();
         return config.roster().nodes().values().stream()
-                        .anyMatch(each -> each.name().equals(request.name()) && JoinerKey.isIn(each.pem(), request))
-                ? request.again()
-                : request;
+                        .anyMatch(each -> each.name().equals(node.name()) && JoinerKey.isIn(each.pem(), request))
+                ? node.again()
+                : node;
     }
 
     @Override
     public Outcome admit(Applicant request, X509Certificate certificate) {
         try {
             List<String> warnings = Futures.await(
-                            changes.admit(
-                                    RequestedAddition.addition(again(config(), request)),
-                                    Pem.string(certificate),
-                                    OPTIONS),
+                            changes.admit(again(config(), request), Pem.string(certificate), OPTIONS),
                             TIMEOUT.plus(GRACE))
                     .warnings();
             return new Outcome.Admitted(warnings);

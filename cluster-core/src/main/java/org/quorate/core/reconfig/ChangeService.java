@@ -31,9 +31,9 @@ import org.quorate.ClusterException;
 import org.quorate.ConfigComparison;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.DeviceCertificates;
@@ -264,8 +264,7 @@ public final class ChangeService implements AutoCloseable {
     }
 
     /** Lists a node with its certificate. It gets its votes when it is in the ring for the first time. */
-    public CompletableFuture<ChangeReport> admit(
-            NodeAddition.Request request, String certificatePem, ChangeOptions options) {
+    public CompletableFuture<ChangeReport> admit(CandidateNode request, String certificatePem, ChangeOptions options) {
         return submit(options, rest -> {
             ClusterConfig config = files.read().settings();
             Optional<NodeConfig> listed = find(config, request.name());

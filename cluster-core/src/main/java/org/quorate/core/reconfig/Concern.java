@@ -1,6 +1,5 @@
 package org.quorate.core.reconfig;
 
-
 /**
  * What a member expects to go wrong with new timeouts.
  *

@@ -7,7 +7,6 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -145,16 +144,15 @@ class ConfEditorTest {
 
     @Test
     void nodesComeAndGoAndARetiredIdIsNotGivenAgain() {
-        TreeMap<Integer, LinkParameter> links =
-                new TreeMap<>(Map.of(0, new LinkParameter("10.0.0.3", 0), 1, new LinkParameter("10.0.1.3", 0)));
-        ClusterConfig grown = made(new ConfEdit.AddNode(new NodeAddition.Request(
-                "plum", OptionalInt.empty(), OptionalInt.empty(), links, Optional.empty(), 1, false)));
+        TreeMap<Integer, String> links = new TreeMap<>(Map.of(0, "10.0.0.3", 1, "10.0.1.3"));
+        ClusterConfig grown = made(new ConfEdit.AddNode(
+                new CandidateNode("plum", OptionalInt.empty(), OptionalInt.empty(), links, "", 1, false)));
         assertThat(grown.node(NodeId.of(4)).orElseThrow().name()).isEqualTo("plum");
-        ClusterConfig asked = made(new ConfEdit.AddNode(new NodeAddition.Request(
-                "plum", OptionalInt.of(3), OptionalInt.empty(), links, Optional.empty(), 1, false)));
+        ClusterConfig asked = made(new ConfEdit.AddNode(
+                new CandidateNode("plum", OptionalInt.of(3), OptionalInt.empty(), links, "", 1, false)));
         assertThat(asked.node(NodeId.of(3))).isPresent();
-        assertThat(refused(new ConfEdit.AddNode(new NodeAddition.Request(
-                        "pear", OptionalInt.of(1), OptionalInt.empty(), links, Optional.empty(), 1, false))))
+        assertThat(refused(new ConfEdit.AddNode(
+                        new CandidateNode("pear", OptionalInt.of(1), OptionalInt.empty(), links, "", 1, false))))
                 .containsExactlyInAnyOrder(Code.ID_IN_USE, Code.NAME_IN_USE);
         assertThat(made(new ConfEdit.RemoveNode("pear")).nodes()).hasSize(1);
         assertThat(refused(new ConfEdit.RemoveNode("plum"))).containsExactly(Code.NODE_UNKNOWN);

@@ -9,14 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.config.ConfSection.ConfKey;
 import org.quorate.core.config.NodeAddition.Outcome;
-import org.quorate.core.config.NodeAddition.Request;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.testkit.Json;
 
@@ -43,18 +41,16 @@ class NodeAdditionTest {
     void theLinkCasesOfTheVectors() {
         for (Json each : Json.resource("pvecm/cases.json").get("links").items()) {
             Json given = each.get("given");
-            TreeMap<Integer, LinkParameter> links = new TreeMap<>();
+            TreeMap<Integer, String> links = new TreeMap<>();
             for (int link = 0; link < 8; link++)
                 if (given.has("link" + link))
-                    links.put(link, new LinkParameter(given.get("link" + link).text(), 0));
-            Request request = new Request(
+                    links.put(link, given.get("link" + link).text().replaceAll(",priority=.*", ""));
+            CandidateNode request = new CandidateNode(
                     "cherry",
                     OptionalInt.empty(),
                     OptionalInt.empty(),
                     links,
-                    given.has("new_node_ip")
-                            ? Optional.of(given.get("new_node_ip").text())
-                            : Optional.empty(),
+                    given.has("new_node_ip") ? given.get("new_node_ip").text() : "",
                     given.get("apiversion").integer(),
                     false);
             Outcome outcome = NodeAddition.of(clusterOf(each), request, NodeAdditionTest::resolve);
@@ -112,7 +108,7 @@ class NodeAdditionTest {
                                     existing.get("quorum_votes").number()));
             Outcome outcome = NodeAddition.of(
                     file,
-                    new Request(
+                    new CandidateNode(
                             "pear",
                             given.has("nodeid")
                                     ? OptionalInt.of(given.get("nodeid").integer())
@@ -120,8 +116,8 @@ class NodeAdditionTest {
                             given.has("votes")
                                     ? OptionalInt.of(given.get("votes").integer())
                                     : OptionalInt.empty(),
-                            new TreeMap<>(Map.of(0, new LinkParameter("10.0.0.22", 0))),
-                            Optional.empty(),
+                            new TreeMap<>(Map.of(0, "10.0.0.22")),
+                            "",
                             1,
                             given.has("force") && given.get("force").bool()),
                     NodeAdditionTest::resolve);
@@ -174,12 +170,12 @@ class NodeAdditionTest {
                 """);
         Outcome outcome = NodeAddition.of(
                 file,
-                new Request(
+                new CandidateNode(
                         "che_rry",
                         OptionalInt.of(1),
                         OptionalInt.empty(),
-                        new TreeMap<>(Map.of(2, new LinkParameter("unknown", 0))),
-                        Optional.empty(),
+                        new TreeMap<>(Map.of(2, "unknown")),
+                        "",
                         -1,
                         false),
                 NodeAdditionTest::resolve);
@@ -257,16 +253,29 @@ class NodeAdditionTest {
     void noVotesAreWrittenDown() {
         Outcome outcome = NodeAddition.of(
                 simple(APPLE),
-                new Request(
-                        "pear",
-                        OptionalInt.empty(),
-                        OptionalInt.of(0),
-                        new TreeMap<>(),
-                        Optional.of("10.0.0.2"),
-                        1,
-                        false),
+                new CandidateNode(
+                        "pear", OptionalInt.empty(), OptionalInt.of(0), new TreeMap<>(), "10.0.0.2", 1, false),
                 NodeAdditionTest::resolve);
         assertThat(text(lastNode(added(outcome)), "quorum_votes")).isEqualTo("0");
+    }
+
+    @Test
+    void aValueThatNoClusterAcceptsIsAProblemAndNoException() {
+        TreeMap<Integer, String> good = new TreeMap<>(Map.of(0, "10.0.0.2"));
+        OptionalInt none = OptionalInt.empty();
+        Map.of(
+                        "neither a numeric address",
+                        new CandidateNode("pear", none, none, new TreeMap<>(Map.of(0, "a{")), "", 1, false),
+                        "node id",
+                        new CandidateNode("pear", OptionalInt.of(0), none, good, "", 1, false),
+                        "-1 votes",
+                        new CandidateNode("pear", none, OptionalInt.of(-1), good, "", 1, false))
+                .forEach((message, node) -> {
+                    Outcome outcome = NodeAddition.of(simple(APPLE), node, NodeAdditionTest::resolve);
+                    assertThat(outcome.file()).isNull();
+                    assertThat(kinds(outcome)).containsExactly(Code.CONFIGURATION);
+                    assertThat(outcome.problems().get(0).message()).contains(message);
+                });
     }
 
     private static final String APPLE = " node {\n  name: apple\n  nodeid: 1\n  ring0_addr: 10.77.0.1\n }\n";
@@ -280,17 +289,11 @@ class NodeAdditionTest {
     }
 
     private static Outcome add(ConfSection file, String name, Object... linksAndAddresses) {
-        TreeMap<Integer, LinkParameter> links = new TreeMap<>();
+        TreeMap<Integer, String> links = new TreeMap<>();
         for (int i = 0; i < linksAndAddresses.length; i += 2)
-            links.put((Integer) linksAndAddresses[i], new LinkParameter((String) linksAndAddresses[i + 1], 0));
-        Request request = new Request(
-                name,
-                OptionalInt.empty(),
-                OptionalInt.empty(),
-                links,
-                Optional.empty(),
-                NodeAddition.API_VERSION,
-                false);
+            links.put((Integer) linksAndAddresses[i], (String) linksAndAddresses[i + 1]);
+        CandidateNode request = new CandidateNode(
+                name, OptionalInt.empty(), OptionalInt.empty(), links, "", NodeAddition.API_VERSION, false);
         return NodeAddition.of(file, request, NodeAdditionTest::resolve);
     }
 

@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.join.server.Admission;
@@ -40,16 +41,17 @@ public abstract class AdmissionContract {
 
         Applicant request(String address, boolean replaces) {
             return new Applicant(
-                    "pear",
+                    new CandidateNode(
+                            "pear",
+                            OptionalInt.empty(),
+                            OptionalInt.empty(),
+                            new TreeMap<>(),
+                            address,
+                            NodeAddition.API_VERSION,
+                            replaces),
                     "pear",
                     CertificateRequest.of(pair),
-                    new TreeMap<>(),
-                    address,
-                    OptionalInt.empty(),
-                    OptionalInt.empty(),
-                    NodeAddition.API_VERSION,
-                    "",
-                    replaces);
+                    "");
         }
 
         /** Joins, and returns its new certificate. */

@@ -18,13 +18,13 @@ import org.quorate.core.config.ConfEditor;
 import org.quorate.core.config.ConfWriter;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.EditedConf;
+import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.Digests;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.server.Admission;
-import org.quorate.core.join.server.RequestedAddition;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Fingerprint;
@@ -97,14 +97,15 @@ final class FakeCluster implements Admission {
         return addition(request).problems();
     }
 
-    private RequestedAddition.Answer addition(Applicant request) {
-        Optional<X509Certificate> listed = Optional.ofNullable(certificates.get(request.name()));
+    private NodeAddition.Outcome addition(Applicant request) {
+        Optional<X509Certificate> listed =
+                Optional.ofNullable(certificates.get(request.node().name()));
         boolean isSame = listed.map(X509Certificate::getPublicKey).isPresent()
                 && CertificateRequest.key(request.certificateRequest())
                         .equals(listed.map(X509Certificate::getPublicKey));
-        return RequestedAddition.of(
+        return NodeAddition.of(
                 CorosyncConf.parse(conf, "the running configuration").tree(),
-                isSame ? request.withForce(true) : request,
+                isSame ? request.node().withForce(true) : request.node(),
                 Set.of(),
                 host::resolve);
     }
@@ -112,13 +113,13 @@ final class FakeCluster implements Admission {
     @Override
     public synchronized Outcome admit(Applicant request, X509Certificate certificate) {
         checkQuorum();
-        RequestedAddition.Answer answer = addition(request);
-        if (answer.file().isEmpty()) return new Outcome.Refused(answer.problems());
-        conf = ConfWriter.text(answer.file().get());
-        X509Certificate former = certificates.put(request.name(), certificate);
+        NodeAddition.Outcome answer = addition(request);
+        if (answer.file() == null) return new Outcome.Refused(answer.problems());
+        conf = ConfWriter.text(answer.file());
+        X509Certificate former = certificates.put(request.node().name(), certificate);
         if (former != null) revoked.add(Fingerprint.ofKey(former));
         revoked.remove(Fingerprint.ofKey(certificate));
-        history.add("admit " + request.name());
+        history.add("admit " + request.node().name());
         return new Outcome.Admitted(List.of("two nodes have no majority without each other"));
     }
 

@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.Problem;
 import org.quorate.core.formats.Samples;
 import org.quorate.core.join.client.JoinRecord;
@@ -39,16 +40,17 @@ class JoinSamplesTest {
         message(
                 "check",
                 new JoinMessage.Check(new Applicant(
-                        "pear",
+                        new CandidateNode(
+                                "pear",
+                                OptionalInt.of(7),
+                                OptionalInt.of(2),
+                                new TreeMap<>(Map.of(0, "10.77.0.2")),
+                                "10.77.0.2",
+                                1,
+                                true),
                         "pear.example",
                         "MIIB",
-                        new TreeMap<>(Map.of(0, "10.77.0.2")),
-                        "10.77.0.2",
-                        OptionalInt.of(7),
-                        OptionalInt.of(2),
-                        1,
-                        "0.1",
-                        true)));
+                        "0.1")));
         message(
                 "checked",
                 new JoinMessage.Checked(

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,9 +34,8 @@ import org.quorate.ClusterException;
 import org.quorate.ConfigComparison;
 import org.quorate.CryptoConfig;
 import org.quorate.Progress;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.ConfEdit;
-import org.quorate.core.config.LinkParameter;
-import org.quorate.core.config.NodeAddition;
 import org.quorate.core.files.Digests;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
@@ -378,12 +376,12 @@ class LiveChangesTest {
             lab.startAll();
             String pem = new NodeDirectories().make(folder.resolve("guest"), "pear", lab.text(1));
             ChangeService service = lab.service(1);
-            NodeAddition.Request request = new NodeAddition.Request(
+            CandidateNode request = new CandidateNode(
                     "pear",
                     OptionalInt.empty(),
                     OptionalInt.empty(),
-                    new TreeMap<>(Map.of(0, new LinkParameter(lab.address(0, 2), 0))),
-                    Optional.empty(),
+                    new TreeMap<>(Map.of(0, lab.address(0, 2))),
+                    "",
                     1,
                     false);
             get(service.admit(request, pem, PLAIN));

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.quorate.ClusterException;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.NodeAddition;
@@ -153,17 +154,15 @@ final class JoinAttempt {
         joiner.step(
                 JoinStep.CHECKING_CLUSTER,
                 "checking the join with " + connection.welcome().node());
-        Applicant request = new Applicant(
+        CandidateNode node = new CandidateNode(
                 own.nodeName(),
-                own.hostName(),
-                key.request(),
-                own.links(),
-                own.address(),
                 options.nodeId(),
                 options.votes(),
+                own.links(),
+                own.address(),
                 NodeAddition.API_VERSION,
-                SoftwareVersion.TEXT,
                 options.force());
+        Applicant request = new Applicant(node, own.hostName(), key.request(), SoftwareVersion.TEXT);
         JoinMessage.Checked checked =
                 connection.askForDecision(new JoinMessage.Check(request), JoinMessage.Checked.class);
         problems.addAll(checked.problems());

@@ -16,6 +16,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.wire.Applicant;
@@ -28,7 +29,8 @@ import org.quorate.core.pki.CertificateRequest;
 final class Enrolment {
     private final JoinContext context;
     private final JoinMember member;
-    private final Applicant request;
+    private final Applicant applicant;
+    private final CandidateNode request;
     private final PublicKey key;
     private final Optional<String> token;
     /** The node that the token allows to replace; empty for none. */
@@ -39,12 +41,13 @@ final class Enrolment {
     /**
      * @param source the address from which the node connects
      */
-    Enrolment(JoinContext context, Applicant request, PublicKey key, Optional<String> token, InetAddress source) {
+    Enrolment(JoinContext context, Applicant applicant, PublicKey key, Optional<String> token, InetAddress source) {
         this.context = context;
         this.member = context.member();
         this.token = token;
         this.replaced = token.map(member.tokens()::subject).orElse("");
-        this.request = request.withForce(mayReplace(request, source));
+        this.request = applicant.node().withForce(mayReplace(applicant.node(), source));
+        this.applicant = applicant.withNode(request);
         this.key = key;
         this.joiner = CertificateRequest.joiner(key);
     }
@@ -53,12 +56,12 @@ final class Enrolment {
      * A token for a new machine must not cut off a member that is temporarily down. Such a token therefore replaces a
      * node only from that node's own address, and only with unchanged addresses.
      */
-    private boolean mayReplace(Applicant wanted, InetAddress source) {
+    private boolean mayReplace(CandidateNode wanted, InetAddress source) {
         if (!replaced.isEmpty()) return replaced.equals(wanted.name());
         return wanted.force() && (token.isEmpty() || hasAddressOf(wanted, source));
     }
 
-    private boolean hasAddressOf(Applicant wanted, InetAddress source) {
+    private boolean hasAddressOf(CandidateNode wanted, InetAddress source) {
         for (NodeConfig node : member.admission().config().settings().nodes()) {
             if (!node.name().equals(wanted.name())) continue;
             boolean unchanged = wanted.links().isEmpty()
@@ -118,7 +121,7 @@ final class Enrolment {
                     false,
                     "the token is for replacing node " + replaced + ", not for " + request.name()
                             + "; join with the node name " + replaced + " or with another token"));
-        List<Problem> ofCluster = member.admission().check(request); // brings the configuration up to date
+        List<Problem> ofCluster = member.admission().check(applicant); // brings the configuration up to date
         StoredConfig config = member.admission().config();
         JoinContext.listed(config, joiner)
                 .filter(name -> !name.equals(request.name()))
@@ -190,7 +193,7 @@ final class Enrolment {
                         Code.REFUSED, context.node() + " no longer has the key of the cluster's authority"));
         X509Certificate certificate =
                 signer.issue(key, request.name(), member.clock().instant());
-        return new Result(certificate, signer, member.admission().admit(request, certificate));
+        return new Result(certificate, signer, member.admission().admit(applicant, certificate));
     }
 
     /** Deletes the token of the node, which has joined. */

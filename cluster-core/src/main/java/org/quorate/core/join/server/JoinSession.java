@@ -210,7 +210,7 @@ final class JoinSession {
                 return;
             }
             JoinMessage.Commit commit = connection.receive(JoinMessage.Commit.class);
-            if (!commit.unusable().isEmpty() && !request.force()) throw unusable(commit.unusable());
+            if (!commit.unusable().isEmpty() && !request.node().force()) throw unusable(commit.unusable());
         }
         admit(connection, enrolment);
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkConfig;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.Problem;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -194,30 +195,33 @@ public final class JoinMessageCodec {
     }
 
     private static StrictJson request(StrictJson out, Applicant request) {
-        request.nodeId().ifPresent(id -> out.with("nodeId", id));
-        request.votes().ifPresent(votes -> out.with("votes", votes));
-        return out.with("name", request.name())
+        CandidateNode node = request.node();
+        node.nodeId().ifPresent(id -> out.with("nodeId", id));
+        node.votes().ifPresent(votes -> out.with("votes", votes));
+        return out.with("name", node.name())
                 .with("hostName", request.hostName())
                 .with("request", request.certificateRequest())
-                .withByLink("links", request.links())
-                .with("address", request.address())
-                .with("api", request.api())
+                .withByLink("links", node.links())
+                .with("address", node.address())
+                .with("api", node.apiVersion())
                 .with("software", request.software())
-                .with("force", request.force());
+                .with("force", node.force());
     }
 
     private static Applicant request(StrictJson in) throws Malformed {
-        return new Applicant(
+        CandidateNode node = new CandidateNode(
                 in.string("name", NAME_CHARS),
-                in.stringOrEmpty("hostName", NAME_CHARS),
-                in.string("request", REQUEST_CHARS),
-                in.byLink("links", ADDRESS_CHARS),
-                in.stringOrEmpty("address", ADDRESS_CHARS),
                 in.optionalInt("nodeId", 1, MAX_ID),
                 in.optionalInt("votes", 0, 65_535),
+                in.byLink("links", ADDRESS_CHARS),
+                in.stringOrEmpty("address", ADDRESS_CHARS),
                 api(in),
-                readable(in.stringOrEmpty("software", NAME_CHARS)),
                 in.isTrue("force"));
+        return new Applicant(
+                node,
+                in.stringOrEmpty("hostName", NAME_CHARS),
+                in.string("request", REQUEST_CHARS),
+                readable(in.stringOrEmpty("software", NAME_CHARS)));
     }
 
     private static StrictJson problems(StrictJson out, List<Problem> problems) {

@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.Problem;
 import org.quorate.core.json.StrictJson.Malformed;
 
@@ -21,7 +22,10 @@ class JoinMessageCodecTest {
         links.put(0, "10.77.0.2");
         links.put(7, "fd77::2");
         Applicant request = new Applicant(
-                "pear", "pear.garden.org", "MIIB", links, "", OptionalInt.of(7), OptionalInt.of(0), 1, "0.1", true);
+                new CandidateNode("pear", OptionalInt.of(7), OptionalInt.of(0), links, "", 1, true),
+                "pear.garden.org",
+                "MIIB",
+                "0.1");
         List<Problem> findings = List.of(
                 Problem.of(Problem.Code.NAME_IN_USE, true, "it is \"taken\" – ü"),
                 Problem.of(Problem.Code.ID_IN_USE, true, "that too"));

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.ConfWriter;
-import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.files.ConfFile;
 import org.quorate.interop.ClusterLayout;
@@ -73,17 +72,11 @@ class CreatedClusterTest {
     @Test
     @Order(2)
     void aSecondDaemonThatIsAddedByHandJoins() throws IOException {
-        TreeMap<Integer, LinkParameter> links = new TreeMap<>();
-        links.put(0, new LinkParameter("10.77.0.2", 0));
-        links.put(1, new LinkParameter("10.77.1.2", 0));
-        NodeAddition.Request pear = new NodeAddition.Request(
-                "pear",
-                OptionalInt.empty(),
-                OptionalInt.empty(),
-                links,
-                Optional.empty(),
-                NodeAddition.API_VERSION,
-                false);
+        TreeMap<Integer, String> links = new TreeMap<>();
+        links.put(0, "10.77.0.2");
+        links.put(1, "10.77.1.2");
+        CandidateNode pear = new CandidateNode(
+                "pear", OptionalInt.empty(), OptionalInt.empty(), links, "", NodeAddition.API_VERSION, false);
         NodeAddition.Outcome outcome =
                 NodeAddition.of(ConfFile.read(data.resolve("corosync.conf")).tree(), pear, CreatedClusterTest::digits);
         assertThat(outcome.problems()).isEmpty();
