@@ -51,7 +51,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws AdminException if no agent is running
      */
     public static AdminClient connect(Path dataDir) {
-        Path path = SocketFile.in(dataDir);
+        Path path = SocketFile.forClient(dataDir);
         if (!Files.exists(path))
             throw new AdminException("no agent is running for the data directory " + dataDir + ", because "
                     + (Files.exists(dataDir) ? "it contains no " + SocketFile.NAME : "it does not exist")

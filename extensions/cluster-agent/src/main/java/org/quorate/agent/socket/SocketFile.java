@@ -13,8 +13,8 @@ import java.nio.file.Path;
 final class SocketFile {
     /** File name in the data directory. */
     static final String NAME = "agent.sock";
-    /** Longest path of a Unix domain socket on Linux, in bytes of UTF-8. */
-    static final int MAX_PATH_BYTES = 107;
+    /** Longest path of a Unix domain socket on this system, in bytes of UTF-8. */
+    private static final int MAX_PATH_BYTES = maxPathBytes(System.getProperty("os.name", ""));
 
     private SocketFile() {}
 
@@ -24,11 +24,25 @@ final class SocketFile {
      * @throws AdminException if it is too long for a Unix domain socket
      */
     static Path in(Path dataDir) {
+        return in(dataDir, MAX_PATH_BYTES);
+    }
+
+    /** Like {@link #in}, for a client. Java connects only to a path that is one byte shorter than the system allows. */
+    static Path forClient(Path dataDir) {
+        return in(dataDir, MAX_PATH_BYTES - 1);
+    }
+
+    /** The address of a socket has room for 104 bytes on macOS and the BSDs, and for 108 elsewhere, with a final NUL. */
+    static int maxPathBytes(String system) {
+        return system.startsWith("Mac") || system.endsWith("BSD") ? 103 : 107;
+    }
+
+    private static Path in(Path dataDir, int maxBytes) {
         Path path = dataDir.resolve(NAME);
         int bytes = path.toString().getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MAX_PATH_BYTES)
+        if (bytes > maxBytes)
             throw new AdminException("the path of the admin socket, " + path + ", has " + bytes
-                    + " bytes, but a Unix domain socket allows only " + MAX_PATH_BYTES
+                    + " bytes, but a Unix domain socket allows only " + maxBytes
                     + "; choose a data directory with a shorter path");
         return path;
     }

@@ -362,6 +362,18 @@ class AdminSocketTest {
     }
 
     @Test
+    void knowsTheLongestPathOfEachSystemAndOfTheClient() {
+        assertThat(SocketFile.maxPathBytes("Mac OS X")).isEqualTo(103);
+        assertThat(SocketFile.maxPathBytes("FreeBSD")).isEqualTo(103);
+        Path longest = folder.resolve("x".repeat(107 - (folder + "//" + SocketFile.NAME).length()));
+        AdminSocket socket = AdminSocket.open(longest, LONG, AdminSocketTest::echo);
+        try (socket) {
+            assertThatThrownBy(() -> AdminClient.connect(longest))
+                    .hasMessageContainingAll("has 107 bytes", "choose a data directory with a shorter path");
+        }
+    }
+
+    @Test
     void theClientSaysThatThereIsNoAgent() {
         assertThatThrownBy(() -> AdminClient.ask(folder, new JsonObject(), LONG))
                 .isInstanceOf(AdminException.class)
