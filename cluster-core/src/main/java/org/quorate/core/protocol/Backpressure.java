@@ -1,6 +1,7 @@
 package org.quorate.core.protocol;
 
 import java.util.function.Consumer;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.ring.RingInput;
 import org.quorate.engine.Effects;
 

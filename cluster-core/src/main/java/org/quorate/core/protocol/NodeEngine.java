@@ -18,6 +18,8 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.group.GroupService;
 import org.quorate.core.protocol.pack.Packer;
 import org.quorate.core.protocol.pack.Unpacker;

@@ -28,7 +28,7 @@ public sealed interface NodeInput {
     /** The transport reports for how long the hosts of these peers have not answered. */
     record HostsSilent(Map<NodeId, Duration> silences) implements NodeInput {}
 
-    /** The answer to {@link NodeEffect.DiscardPending}, with the number of discarded messages. */
+    /** The answer to {@link org.quorate.core.protocol.effect.NodeEffect.DiscardPending}, with the number of discarded messages. */
     record Discarded(int messages) implements NodeInput {}
 
     /**
@@ -51,12 +51,12 @@ public sealed interface NodeInput {
      *
      * @param member the number of the sending member
      * @param payload at most {@link org.quorate.Group#MAX_MESSAGE_BYTES}; owned by the engine
-     * @param ticket not negative; returned with {@link NodeEffect.GroupMessage} or {@link NodeEffect.SendFailed}
+     * @param ticket not negative; returned with {@link org.quorate.core.protocol.effect.NodeEffect.GroupMessage} or {@link org.quorate.core.protocol.effect.NodeEffect.SendFailed}
      */
     record Send(String group, int member, byte[] payload, long ticket) implements NodeInput {}
 
     /**
-     * Asks for a proof that this node is up to date. {@link NodeEffect.BarriersReached} answers it; if the ring changes
+     * Asks for a proof that this node is up to date. {@link org.quorate.core.protocol.effect.NodeEffect.BarriersReached} answers it; if the ring changes
      * before that, the answer comes from the next ring.
      */
     record Barrier() implements NodeInput {}
@@ -70,13 +70,13 @@ public sealed interface NodeInput {
     record CallbackBacklog(int eighths) implements NodeInput {}
 
     /**
-     * A request to the quorum provider. {@link NodeEffect.QuorumAnswered} answers it with the same ticket, which is not
+     * A request to the quorum provider. {@link org.quorate.core.protocol.effect.NodeEffect.QuorumAnswered} answers it with the same ticket, which is not
      * negative.
      */
     record QuorumRequest(long ticket, QuorumEngine.Input.Request request) implements NodeInput {}
 
     /**
-     * Asks every node to reload its configuration. {@link NodeEffect.ReloadEnded} answers with the same ticket, which
+     * Asks every node to reload its configuration. {@link org.quorate.core.protocol.effect.NodeEffect.ReloadEnded} answers with the same ticket, which
      * is not negative.
      */
     record Reload(long ticket) implements NodeInput {}
@@ -88,26 +88,26 @@ public sealed interface NodeInput {
     record ReloadHere(long ticket) implements NodeInput {}
 
     /**
-     * An answer to {@link NodeEffect.ReadConfiguration}: the new configuration.
+     * An answer to {@link org.quorate.core.protocol.effect.NodeEffect.ReadConfiguration}: the new configuration.
      *
      * @param keyChanged whether the key that was read differs from the one in use
      */
     record ConfigurationRead(long number, ClusterConfig config, boolean keyChanged) implements NodeInput {}
 
-    /** An answer to {@link NodeEffect.ReadConfiguration}: the configuration could not be read, or is invalid. */
+    /** An answer to {@link org.quorate.core.protocol.effect.NodeEffect.ReadConfiguration}: the configuration could not be read, or is invalid. */
     record ConfigurationRefused(long number, String why) implements NodeInput {}
 
-    /** An answer to {@link NodeEffect.ReadConfiguration}: the new configuration does not list this node. */
+    /** An answer to {@link org.quorate.core.protocol.effect.NodeEffect.ReadConfiguration}: the new configuration does not list this node. */
     record NotListed(long number, String why) implements NodeInput {}
 
-    /** An answer to {@link NodeEffect.LoadKey}: the transport accepts frames under both keys. */
+    /** An answer to {@link org.quorate.core.protocol.effect.NodeEffect.LoadKey}: the transport accepts frames under both keys. */
     record KeyLoaded() implements NodeInput {}
 
-    /** An answer to {@link NodeEffect.LoadKey}: the transport has only the old key. */
+    /** An answer to {@link org.quorate.core.protocol.effect.NodeEffect.LoadKey}: the transport has only the old key. */
     record KeyRefused(String why) implements NodeInput {}
 
     /**
-     * An answer to {@link NodeEffect.ChangeLinks}, with one phrase for each change; empty if the links were the same.
+     * An answer to {@link org.quorate.core.protocol.effect.NodeEffect.ChangeLinks}, with one phrase for each change; empty if the links were the same.
      */
     record LinksChanged(List<String> changes) implements NodeInput {
         public LinksChanged {
@@ -115,12 +115,12 @@ public sealed interface NodeInput {
         }
     }
 
-    /** An answer to {@link NodeEffect.ChangeLinks}: the transport keeps its old links. */
+    /** An answer to {@link org.quorate.core.protocol.effect.NodeEffect.ChangeLinks}: the transport keeps its old links. */
     record LinksRefused(String why) implements NodeInput {}
 
     /** A peer sends under the new key, which this node has loaded and does not use yet. */
     record LoadedKeySeen() implements NodeInput {}
 
-    /** The node leaves the cluster. {@link NodeEffect.Left} answers it. */
+    /** The node leaves the cluster. {@link org.quorate.core.protocol.effect.NodeEffect.Left} answers it. */
     record Leave() implements NodeInput {}
 }

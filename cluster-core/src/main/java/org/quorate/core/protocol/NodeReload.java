@@ -8,6 +8,7 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.core.config.ConfigDifference;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.ring.RingEffect;
 import org.quorate.core.protocol.ring.RingEngine;
 import org.quorate.core.protocol.ring.RingInput;

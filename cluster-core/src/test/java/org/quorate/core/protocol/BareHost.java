@@ -8,6 +8,8 @@ import org.quorate.ClusterException;
 import org.quorate.GroupChange;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /**

@@ -14,6 +14,8 @@ import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumSettings;

@@ -21,6 +21,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.core.protocol.ring.RingPhase;
 import org.quorate.core.protocol.wire.Barrier;

@@ -19,6 +19,8 @@ import org.quorate.ClusterConfig;
 import org.quorate.GroupChange;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.engine.Effects;
 import org.quorate.spi.QuorumEngine;

@@ -19,6 +19,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.core.protocol.ReloadLab.File;
 import org.quorate.core.protocol.ReloadLab.Node;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.quorum.VoteQuorum;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumProvider.RuleDecision;

@@ -18,6 +18,8 @@ import org.quorate.GroupChange;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.Parsed;

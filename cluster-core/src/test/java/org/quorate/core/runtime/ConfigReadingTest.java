@@ -27,7 +27,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
-import org.quorate.core.protocol.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.runtime.loop.ConfigurationSource;
 import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;

@@ -25,7 +25,7 @@ import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.Registration;
 import org.quorate.View;
-import org.quorate.core.protocol.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.spi.QuorumState;
 import org.quorate.spi.QuorumState.NodeVotes;
 

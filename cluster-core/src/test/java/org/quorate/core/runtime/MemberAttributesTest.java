@@ -26,7 +26,7 @@ import org.quorate.NodeId;
 import org.quorate.Registration;
 import org.quorate.SendResult;
 import org.quorate.View;
-import org.quorate.core.protocol.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.runtime.group.InFlightMessages;
 import org.quorate.core.runtime.group.MemberAttributes;
 import org.quorate.sim.MemoryNetwork;

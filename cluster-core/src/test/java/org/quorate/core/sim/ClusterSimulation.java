@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.sim.SimulatedNode.DiskLoss;
 import org.quorate.quorum.VoteQuorum;
 import org.quorate.sim.FaultPlan;

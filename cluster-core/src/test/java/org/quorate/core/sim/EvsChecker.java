@@ -15,7 +15,7 @@ import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.RingId;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /**

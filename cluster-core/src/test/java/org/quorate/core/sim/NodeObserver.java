@@ -2,7 +2,7 @@ package org.quorate.core.sim;
 
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /** Hears what the applications on the simulated nodes hear and do, in the order in which it happens. */

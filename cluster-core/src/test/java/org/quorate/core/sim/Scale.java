@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.quorate.NodeId;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.quorum.VoteQuorum;
 import org.quorate.sim.SimNetwork;
 import org.quorate.sim.Simulation;

@@ -1,6 +1,6 @@
 package org.quorate.core.sim;
 
-import org.quorate.core.protocol.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.sim.EngineDriver;
 import org.quorate.sim.SimClock;
 import org.quorate.sim.Simulation;

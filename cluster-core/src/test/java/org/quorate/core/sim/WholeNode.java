@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 

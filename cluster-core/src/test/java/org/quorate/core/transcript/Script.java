@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.quorate.NodeId;
 import org.quorate.core.protocol.NodeInput;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 
 /**
  * Carries out the commands of a transcript and puts what happens under each. Lines that begin with {@code #} are remarks, with {@code >}

@@ -15,10 +15,10 @@ import org.quorate.GroupChange;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
-import org.quorate.core.protocol.NodeEffect;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /** One node of a {@link ScriptedCluster}. */

@@ -10,7 +10,7 @@ import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.group.GroupService;
 import org.quorate.spi.EventLoop;
 import org.quorate.spi.QuorumState;

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.RingId;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /**

@@ -10,7 +10,7 @@ import org.quorate.LinkStatus;
 import org.quorate.LinkStatus.Latency;
 import org.quorate.NodeId;
 import org.quorate.RingId;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /**

@@ -10,8 +10,8 @@ import org.quorate.GroupChange;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
-import org.quorate.core.protocol.NodeEffect;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /** Receives the events of a {@link NodeDriver} in order, on the event loop. */

@@ -17,7 +17,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.PeerStatus;
 import org.quorate.QuorumExplanation.MissingNode;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.runtime.status.Snapshots.MemberSnapshot;
 import org.quorate.core.runtime.status.Snapshots.QuorumSnapshot;
 import org.quorate.core.runtime.status.Snapshots.StatusSnapshot;

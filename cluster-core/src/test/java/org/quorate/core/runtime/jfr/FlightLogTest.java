@@ -33,7 +33,7 @@ import org.quorate.LinkStatus.State;
 import org.quorate.LinkStatus.Traffic;
 import org.quorate.NodeId;
 import org.quorate.RingId;
-import org.quorate.core.protocol.RingView;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 import org.quorate.testkit.JavaProgram;
 

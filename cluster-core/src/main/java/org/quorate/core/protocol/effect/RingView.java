@@ -1,4 +1,4 @@
-package org.quorate.core.protocol;
+package org.quorate.core.protocol.effect;
 
 import java.util.List;
 import org.quorate.NodeId;

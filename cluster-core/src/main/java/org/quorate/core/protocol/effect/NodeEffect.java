@@ -1,4 +1,4 @@
-package org.quorate.core.protocol;
+package org.quorate.core.protocol.effect;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.spi.QuorumState;
 
-/** What a {@link NodeEngine} asks its host to do, in order. */
+/** What a {@code NodeEngine} asks its host to do, in order. */
 public sealed interface NodeEffect {
     void applyTo(Host host);
 
@@ -74,7 +74,7 @@ public sealed interface NodeEffect {
 
     /**
      * Discards the messages that the transport has received and not yet delivered, then steps
-     * {@link NodeInput.Discarded}.
+     * {@code NodeInput.Discarded}.
      */
     record DiscardPending() implements NodeEffect {
         @Override
@@ -119,7 +119,7 @@ public sealed interface NodeEffect {
     }
 
     /**
-     * Answers the {@code count} oldest {@link NodeInput.Barrier}s: since then, every member has been in this ring, and
+     * Answers the {@code count} oldest {@code NodeInput.Barrier}s: since then, every member has been in this ring, and
      * what the members had delivered before has been delivered here.
      */
     record BarriersReached(int count) implements NodeEffect {
@@ -144,7 +144,7 @@ public sealed interface NodeEffect {
      * Delivers an ordered message of a group that this node is a member of.
      *
      * @param payload owned by the receiver
-     * @param ticket the ticket of {@link NodeInput.Send} if this node sent the message since its start, else -1
+     * @param ticket the ticket of {@code NodeInput.Send} if this node sent the message since its start, else -1
      */
     record GroupMessage(String group, GroupMember sender, byte[] payload, long ticket) implements NodeEffect {
         @Override
@@ -153,7 +153,7 @@ public sealed interface NodeEffect {
         }
     }
 
-    /** Reports that a {@link NodeInput.Send} was rejected. */
+    /** Reports that a {@code NodeInput.Send} was rejected. */
     record SendFailed(long ticket, ClusterException.Code reason, String why) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
@@ -162,8 +162,8 @@ public sealed interface NodeEffect {
     }
 
     /**
-     * Reads the configuration and the key again, then steps {@link NodeInput.ConfigurationRead},
-     * {@link NodeInput.ConfigurationRefused} or {@link NodeInput.NotListed}. Later effects wait for that, but for
+     * Reads the configuration and the key again, then steps {@code NodeInput.ConfigurationRead},
+     * {@code NodeInput.ConfigurationRefused} or {@code NodeInput.NotListed}. Later effects wait for that, but for
      * {@code holdNanos} at most.
      *
      * @param number returned with the answer
@@ -177,8 +177,8 @@ public sealed interface NodeEffect {
     }
 
     /**
-     * Makes the transport also accept frames under the new key, then steps {@link NodeInput.KeyLoaded} or
-     * {@link NodeInput.KeyRefused}.
+     * Makes the transport also accept frames under the new key, then steps {@code NodeInput.KeyLoaded} or
+     * {@code NodeInput.KeyRefused}.
      */
     record LoadKey() implements NodeEffect {
         @Override
@@ -188,8 +188,8 @@ public sealed interface NodeEffect {
     }
 
     /**
-     * Moves the transport to the links of the new configuration, then steps {@link NodeInput.LinksChanged} or
-     * {@link NodeInput.LinksRefused}.
+     * Moves the transport to the links of the new configuration, then steps {@code NodeInput.LinksChanged} or
+     * {@code NodeInput.LinksRefused}.
      */
     record ChangeLinks() implements NodeEffect {
         @Override
@@ -215,7 +215,7 @@ public sealed interface NodeEffect {
     }
 
     /**
-     * Returns the quorum provider's answer to a {@link NodeInput.QuorumRequest}.
+     * Returns the quorum provider's answer to a {@code NodeInput.QuorumRequest}.
      *
      * @param refusal why nothing has changed; empty after a success
      * @param state the newest decision
@@ -238,7 +238,7 @@ public sealed interface NodeEffect {
     /**
      * Reports that a reload has finished on this node. The host may discard what it read for it.
      *
-     * @param tickets the tickets of the {@link NodeInput.Reload}s that this answers
+     * @param tickets the tickets of the {@code NodeInput.Reload}s that this answers
      * @param refusal why this node keeps its old configuration; empty after a success
      * @param report empty after a refusal
      */
