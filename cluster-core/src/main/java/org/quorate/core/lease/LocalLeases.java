@@ -178,6 +178,8 @@ final class LocalLeases implements LocalLease.Owner {
             retime(changed.times());
         } else if (effect instanceof LeaseEffect.Closed) {
             sessionClosed.complete(null);
+        } else {
+            throw new IllegalArgumentException("unknown effect " + effect);
         }
     }
 

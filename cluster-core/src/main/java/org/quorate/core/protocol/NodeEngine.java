@@ -1,7 +1,6 @@
 package org.quorate.core.protocol;
 
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -289,18 +288,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     }
 
     private void perform(RingEffect effect, Effects<NodeEffect> out) {
-        if (effect instanceof RingEffect.Send send) {
-            out.add(new NodeEffect.Send(NodeId.of(send.target()), send.packet()));
-        } else if (effect instanceof RingEffect.SendToOthers send) {
-            out.add(new NodeEffect.SendToOthers(send.packet()));
-        } else if (effect instanceof RingEffect.SendAgain send) {
-            out.add(new NodeEffect.SendAgain(NodeId.of(send.target()), send.packet()));
-        } else if (effect instanceof RingEffect.SendElsewhere send) {
-            out.add(new NodeEffect.SendElsewhere(NodeId.of(send.target()), send.packet()));
-        } else if (effect instanceof RingEffect.SendToOthersAgain send) {
-            out.add(new NodeEffect.SendToOthersAgain(send.packet()));
-        } else if (effect instanceof RingEffect.SendToAll send) {
-            out.add(new NodeEffect.SendToAll(send.packet()));
+        if (effect instanceof RingEffect.Pass pass) {
+            out.add(pass.effect());
         } else if (effect instanceof RingEffect.Deliver delivery) {
             onFrame(delivery.message(), out);
         } else if (effect instanceof RingEffect.TokenAccepted) {
@@ -311,8 +300,6 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
                     .putLong(persist.ringSequence())
                     .array();
             out.add(new NodeEffect.Persist(ringFile, value));
-        } else if (effect instanceof RingEffect.RoundTripsDone trips) {
-            out.add(new NodeEffect.BarriersReached(trips.count()));
         } else if (effect instanceof RingEffect.TransitionalConfiguration change) {
             out.add(new NodeEffect.OrderEnded());
             packer.clearSync();
@@ -321,17 +308,11 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             together.retainAll(change.members());
         } else if (effect instanceof RingEffect.RegularConfiguration change) {
             onMembership(change, out);
-        } else if (effect instanceof RingEffect.DiscardPending) {
-            out.add(new NodeEffect.DiscardPending());
-        } else if (effect instanceof RingEffect.Paused pause) {
-            out.add(new NodeEffect.Paused(Duration.ofNanos(pause.leastNanos())));
-        } else if (effect instanceof RingEffect.TokenLost lost) {
-            out.add(new NodeEffect.TokenLost(lost.ringId(), lost.phase().name()));
-        } else if (effect instanceof RingEffect.Note note) {
-            out.add(new NodeEffect.Note(note.warning(), note.text()));
         } else if (effect instanceof RingEffect.Left) {
             stopped = true;
             out.add(stopAfterLeaving != null ? stopAfterLeaving : new NodeEffect.Left());
+        } else {
+            throw new IllegalArgumentException("unknown effect " + effect);
         }
     }
 
@@ -424,6 +405,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             if (service != null) service.abort();
         } else if (effect instanceof SyncEffect.Complete) {
             onSyncComplete(out);
+        } else {
+            throw new IllegalArgumentException("unknown effect " + effect);
         }
     }
 
@@ -461,11 +444,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             if (inTurn) packer.addSync(SERVICES_PREFIX, multicast.parts());
             else packer.add(SERVICES_PREFIX, multicast.parts());
             stepRing(new RingInput.FramesWaiting());
-        } else if (effect instanceof ServiceEffect.GroupMessage message) {
-            out.add(new NodeEffect.GroupMessage(
-                    message.group(), message.sender(), message.payload(), message.ticket()));
-        } else if (effect instanceof ServiceEffect.GroupChanged change) {
-            out.add(new NodeEffect.GroupChanged(change.group(), change.change()));
+        } else if (effect instanceof ServiceEffect.Pass pass) {
+            out.add(pass.effect());
         } else if (effect instanceof ServiceEffect.QuorumDecided decided) {
             // within a synchronisation the decision is reported with the view
             if (sync.isBusy() || decided.state().equals(reported)) return;
@@ -473,22 +453,18 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             out.add(new NodeEffect.QuorumChanged(reported));
         } else if (effect instanceof ServiceEffect.QuorumAnswered answer) {
             out.add(new NodeEffect.QuorumAnswered(answer.ticket(), answer.refusal(), quorum.state()));
-        } else if (effect instanceof ServiceEffect.Persist persist) {
-            out.add(new NodeEffect.Persist(persist.name(), persist.value()));
         } else if (effect instanceof ServiceEffect.Dropped dropped) {
             count(dropped.counter());
-        } else if (effect instanceof ServiceEffect.Note note) {
-            out.add(new NodeEffect.Note(note.warning(), note.text()));
         } else if (effect instanceof ServiceEffect.LeaveAndStop stop) {
             stopAfterLeaving = new NodeEffect.Stop(stop.reason(), stop.why());
             beginLeave(out);
-        } else if (effect instanceof ServiceEffect.Outdated outdated) {
-            out.add(new NodeEffect.Outdated(outdated.version(), outdated.why()));
         } else if (effect instanceof ServiceEffect.Stop stop) {
             stopped = true;
             out.add(new NodeEffect.Stop(stop.reason(), stop.why()));
         } else if (effect instanceof ServiceEffect.ReloadEffect step) {
             reload.perform(nowNanos, step, out, serviceEffects(out));
+        } else {
+            throw new IllegalArgumentException("unknown effect " + effect);
         }
     }
 

@@ -78,23 +78,17 @@ final class NodeReload {
             long now, ServiceEffect.ReloadEffect effect, Effects<NodeEffect> out, Effects<ServiceEffect> services) {
         if (effect instanceof ServiceEffect.ReadConfiguration read) {
             out.add(new NodeEffect.ReadConfiguration(read.number(), timers.tokenNanos() / SILENT_PART));
-        } else if (effect instanceof ServiceEffect.LoadKey) {
-            out.add(new NodeEffect.LoadKey());
-        } else if (effect instanceof ServiceEffect.ChangeLinks) {
-            out.add(new NodeEffect.ChangeLinks());
         } else if (effect instanceof ServiceEffect.UseKey) {
             awaiting = false;
             out.add(new NodeEffect.UseKey());
-        } else if (effect instanceof ServiceEffect.DropKey) {
-            out.add(new NodeEffect.DropKey());
         } else if (effect instanceof ServiceEffect.AwaitReceivedByAll) {
             awaiting = true;
             awaitedRing = ringId;
             awaitedSeq = deliveredSeq;
         } else if (effect instanceof ServiceEffect.ApplyConfiguration apply) {
             apply(now, apply.difference(), out, services);
-        } else if (effect instanceof ServiceEffect.ReloadEnded ended) {
-            out.add(new NodeEffect.ReloadEnded(ended.tickets(), ended.refusal(), ended.report()));
+        } else {
+            throw new IllegalArgumentException("unknown effect " + effect);
         }
     }
 

@@ -11,6 +11,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.core.config.ConfigDifference;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.service.ServiceEffect;
 import org.quorate.core.protocol.wire.CfgMessage;
 import org.quorate.engine.Effects;
@@ -104,7 +105,7 @@ final class Reloads {
      * @param ticket of the request if this node made it
      */
     void requested(long nowNanos, int from, Optional<Long> ticket, Effects<ServiceEffect> out) {
-        out.add(new ServiceEffect.Note(false, "node " + from + " asked all nodes to reload their configuration"));
+        out.add(ServiceEffect.note(false, "node " + from + " asked all nodes to reload their configuration"));
         begin(nowNanos, ticket, out);
     }
 
@@ -127,7 +128,7 @@ final class Reloads {
         out.add(new ServiceEffect.ReadConfiguration(++lastNumber));
     }
 
-    /** Handles an input that belongs to a reload. Other inputs are ignored. */
+    /** Handles an input that belongs to a reload. */
     void step(long nowNanos, NodeInput input, Effects<ServiceEffect> out) {
         if (input instanceof NodeInput.Reload reload) {
             out.add(new ServiceEffect.Multicast(new CfgMessage.Reload(self, reload.ticket()).encode()));
@@ -150,6 +151,8 @@ final class Reloads {
             linksRefused(nowNanos, refused.why(), out);
         } else if (input instanceof NodeInput.LoadedKeySeen) {
             loadedKeySeen(nowNanos, out);
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
     }
 
@@ -171,7 +174,7 @@ final class Reloads {
         deadline = Long.MAX_VALUE;
         if (found.crypto()) {
             phase = Phase.LOADING;
-            out.add(new ServiceEffect.LoadKey());
+            out.add(new ServiceEffect.Pass(new NodeEffect.LoadKey()));
         } else {
             changeLinks(out);
         }
@@ -180,7 +183,7 @@ final class Reloads {
     /** Changes the links after the key was loaded. From here on the configuration as a whole can no longer be refused. */
     private void changeLinks(Effects<ServiceEffect> out) {
         phase = Phase.LINKS;
-        out.add(new ServiceEffect.ChangeLinks());
+        out.add(new ServiceEffect.Pass(new NodeEffect.ChangeLinks()));
     }
 
     /**
@@ -195,14 +198,14 @@ final class Reloads {
     }
 
     private void refuse(long nowNanos, String why, Effects<ServiceEffect> out) {
-        out.add(new ServiceEffect.Note(true, "the configuration was not reloaded; the old one stays in force: " + why));
+        out.add(ServiceEffect.note(true, "the configuration was not reloaded; the old one stays in force: " + why));
         end(nowNanos, Optional.of(why), out);
     }
 
     /** Applies the rest although the links could not be changed: a node without the new key would be cut off. */
     private void linksRefused(long nowNanos, String why, Effects<ServiceEffect> out) {
         if (phase != Phase.LINKS || difference == null) return;
-        out.add(new ServiceEffect.Note(true, "the links were not changed; the old ones stay in use: " + why));
+        out.add(ServiceEffect.note(true, "the links were not changed; the old ones stay in use: " + why));
         applyAndContinue(nowNanos, difference.keepingLinksOf(config, why), out);
     }
 
@@ -222,10 +225,10 @@ final class Reloads {
         config = found.inForce();
         out.add(new ServiceEffect.ApplyConfiguration(found));
         if (found.applied().isEmpty())
-            out.add(new ServiceEffect.Note(false, "the reloaded configuration changes nothing on this node"));
-        else out.add(new ServiceEffect.Note(false, "reloaded: " + String.join(", ", found.applied())));
+            out.add(ServiceEffect.note(false, "the reloaded configuration changes nothing on this node"));
+        else out.add(ServiceEffect.note(false, "reloaded: " + String.join(", ", found.applied())));
         if (!found.notApplied().isEmpty())
-            out.add(new ServiceEffect.Note(
+            out.add(ServiceEffect.note(
                     true,
                     "some changes of the configuration need a restart of this node: "
                             + String.join(", ", found.notApplied())));
@@ -250,7 +253,7 @@ final class Reloads {
         if (phase == Phase.IDLE && !warned) {
             warned = true;
             out.add(
-                    new ServiceEffect.Note(
+                    ServiceEffect.note(
                             true,
                             "node " + from
                                     + " changes its key, but this node does not; make the key file, crypto_cipher and crypto_hash "
@@ -293,8 +296,8 @@ final class Reloads {
     }
 
     private void drop(long nowNanos, Effects<ServiceEffect> out) {
-        out.add(new ServiceEffect.DropKey());
-        out.add(new ServiceEffect.Note(false, "the key was changed on all nodes; the old key is discarded"));
+        out.add(new ServiceEffect.Pass(new NodeEffect.DropKey()));
+        out.add(ServiceEffect.note(false, "the key was changed on all nodes; the old key is discarded"));
         end(nowNanos, Optional.empty(), out);
     }
 
@@ -306,7 +309,7 @@ final class Reloads {
         phase = Phase.IDLE;
         difference = null;
         deadline = Long.MAX_VALUE;
-        out.add(new ServiceEffect.ReloadEnded(current.tickets, refusal, report));
+        out.add(new ServiceEffect.Pass(new NodeEffect.ReloadEnded(current.tickets, refusal, report)));
         Request waiting = next;
         next = null;
         if (waiting != null) read(nowNanos, waiting, out);
@@ -318,7 +321,7 @@ final class Reloads {
             refuse(nowNanos, "it was not read within " + READ_LIMIT_NANOS / 1_000_000_000 + " s", out);
         } else if (phase == Phase.IN_USE && ownPhaseTwo) {
             out.add(
-                    new ServiceEffect.Note(
+                    ServiceEffect.note(
                             true,
                             "node " + current.awaited.first()
                                     + (current.awaited.size() > 1 ? " and others do" : " does")

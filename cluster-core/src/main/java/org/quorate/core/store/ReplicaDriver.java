@@ -113,6 +113,7 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
         else if (effect instanceof ReplicaEffect.StartOver) host.startOver();
         else if (effect instanceof ReplicaEffect.Retired retired) host.retired(retired.node());
         else if (effect instanceof ReplicaEffect.Note note) log(note);
+        else throw new IllegalArgumentException("unknown effect " + effect);
     }
 
     private void fail(ReplicaEffect.Failed failed) {

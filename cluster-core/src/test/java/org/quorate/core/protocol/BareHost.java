@@ -16,7 +16,7 @@ import org.quorate.spi.QuorumState;
  * What surrounds a node in a test: hears everything and does nothing with it. What nobody asked for, a reload or a stop, is a failure; a test that
  * asks for it says what is to happen.
  */
-abstract class BareHost implements NodeEffect.Host {
+abstract class BareHost implements OneLinkHost {
     @Override
     public void persist(String name, byte[] value) {}
 

@@ -22,6 +22,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.core.protocol.ring.RingPhase;
 import org.quorate.core.protocol.wire.Barrier;
@@ -274,13 +275,13 @@ class HostilePeersTest {
     private void perform(List<NodeEffect> effects) {
         assertThat(effects.size()).isLessThan(MOST_EFFECTS);
         for (NodeEffect effect : effects) {
-            if (effect instanceof NodeEffect.Send send) {
+            if (effect instanceof NodeEffect.Send send && send.route() == Route.ONE) {
                 see(send.packet());
-                if (send.target().value() == 1) loopback.add(send.packet());
-            } else if (effect instanceof NodeEffect.SendToAll send) {
+                if (send.target() == 1) loopback.add(send.packet());
+            } else if (effect instanceof NodeEffect.Send send && send.route() == Route.ALL) {
                 see(send.packet());
                 loopback.add(send.packet());
-            } else if (effect instanceof NodeEffect.SendToOthers send) {
+            } else if (effect instanceof NodeEffect.Send send && send.route() == Route.OTHERS) {
                 see(send.packet());
             } else if (effect instanceof NodeEffect.DiscardPending) {
                 int discarded = loopback.size();

@@ -98,7 +98,7 @@ class ConfigReadingTest {
     }
 
     private static NodeEffect send(int octet) {
-        return new NodeEffect.SendToAll(new byte[] {(byte) octet});
+        return new NodeEffect.Send(NodeEffect.Route.ALL, 0, new byte[] {(byte) octet});
     }
 
     private static NodeEffect readConfiguration(long number) {

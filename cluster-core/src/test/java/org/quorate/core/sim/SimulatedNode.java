@@ -21,6 +21,7 @@ import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.OneLinkHost;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.runtime.group.StoreGroup;
@@ -37,7 +38,7 @@ import org.quorate.spi.QuorumState;
  * One node of a {@link ClusterSimulation} through all its lives: its process, its disk, its place on the network, its
  * application, which is in the first group all the time and in others now and then.
  */
-final class SimulatedNode implements NodeEffect.Host {
+final class SimulatedNode implements OneLinkHost {
     /** Names of the groups; a run uses the first few. */
     static final List<String> GROUPS = List.of("load", "second", "third");
 

@@ -17,12 +17,13 @@ import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.OneLinkHost;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /** One node of a {@link ScriptedCluster}. */
-final class ScriptedNode implements NodeEffect.Host {
+final class ScriptedNode implements OneLinkHost {
     private final ScriptedCluster cluster;
     private final int id;
     private final NodeEngine engine;

@@ -7,7 +7,6 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
-import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.spi.QuorumState;
@@ -16,51 +15,31 @@ import org.quorate.spi.QuorumState;
 public sealed interface NodeEffect {
     void applyTo(Host host);
 
-    /** Sends a packet to one node, which may be this one. */
-    record Send(NodeId target, byte[] packet) implements NodeEffect {
-        @Override
-        public void applyTo(Host host) {
-            host.send(target, packet);
-        }
+    /** Who gets a packet, and over which links. */
+    enum Route {
+        /** One node, which may be this one. */
+        ONE,
+        /** One peer, over every link. The first copy may have been lost on a link that has failed unnoticed. */
+        ONE_AGAIN,
+        /** One peer, over the links that do not carry its data, if there are any. The first copy is late. */
+        ONE_ELSEWHERE,
+        /** Every peer and, through the transport's own queue, this node. */
+        ALL,
+        /** Every peer. */
+        OTHERS,
+        /** Every peer over every link, for the same reason as {@link #ONE_AGAIN}. */
+        OTHERS_AGAIN
     }
 
-    /** Sends a packet to one peer over every link. */
-    record SendAgain(NodeId target, byte[] packet) implements NodeEffect {
+    /**
+     * Sends a packet.
+     *
+     * @param target the node's id for a route to one node, otherwise 0
+     */
+    record Send(Route route, int target, byte[] packet) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.sendAgain(target, packet);
-        }
-    }
-
-    /** Sends a packet to one peer over the links that do not carry its data, if there are any. */
-    record SendElsewhere(NodeId target, byte[] packet) implements NodeEffect {
-        @Override
-        public void applyTo(Host host) {
-            host.sendElsewhere(target, packet);
-        }
-    }
-
-    /** Sends a packet to every peer over every link. */
-    record SendToOthersAgain(byte[] packet) implements NodeEffect {
-        @Override
-        public void applyTo(Host host) {
-            host.sendToOthersAgain(packet);
-        }
-    }
-
-    /** Sends a packet to every peer and, through the transport's own queue, to this node. */
-    record SendToAll(byte[] packet) implements NodeEffect {
-        @Override
-        public void applyTo(Host host) {
-            host.sendToAll(packet);
-        }
-    }
-
-    /** Sends a packet to every peer. */
-    record SendToOthers(byte[] packet) implements NodeEffect {
-        @Override
-        public void applyTo(Host host) {
-            host.sendToOthers(packet);
+            host.send(this);
         }
     }
 
@@ -106,7 +85,7 @@ public sealed interface NodeEffect {
     record OrderEnded() implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.orderEnded();
+            host.receiver().orderEnded();
         }
     }
 
@@ -114,7 +93,7 @@ public sealed interface NodeEffect {
     record TokenAccepted(long atNanos) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.tokenAccepted(atNanos);
+            host.receiver().tokenAccepted(atNanos);
         }
     }
 
@@ -125,7 +104,7 @@ public sealed interface NodeEffect {
     record BarriersReached(int count) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.barriersReached(count);
+            host.receiver().barriersReached(count);
         }
     }
 
@@ -136,7 +115,7 @@ public sealed interface NodeEffect {
     record GroupChanged(String group, GroupChange change) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.groupChanged(group, change);
+            host.receiver().groupChanged(group, change);
         }
     }
 
@@ -149,7 +128,7 @@ public sealed interface NodeEffect {
     record GroupMessage(String group, GroupMember sender, byte[] payload, long ticket) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.groupMessage(this);
+            host.receiver().groupMessage(this);
         }
     }
 
@@ -157,7 +136,7 @@ public sealed interface NodeEffect {
     record SendFailed(long ticket, ClusterException.Code reason, String why) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.sendFailed(ticket, reason, why);
+            host.receiver().sendFailed(ticket, reason, why);
         }
     }
 
@@ -223,7 +202,7 @@ public sealed interface NodeEffect {
     record QuorumAnswered(long ticket, Optional<String> refusal, QuorumState state) implements NodeEffect {
         @Override
         public void applyTo(Host host) {
-            host.quorumAnswered(ticket, refusal, state);
+            host.receiver().quorumAnswered(ticket, refusal, state);
         }
     }
 
@@ -243,6 +222,10 @@ public sealed interface NodeEffect {
      * @param report empty after a refusal
      */
     record ReloadEnded(List<Long> tickets, Optional<String> refusal, ReloadReport report) implements NodeEffect {
+        public ReloadEnded {
+            tickets = List.copyOf(tickets);
+        }
+
         @Override
         public void applyTo(Host host) {
             host.reloadEnded(tickets, refusal, report);
@@ -297,43 +280,13 @@ public sealed interface NodeEffect {
         }
     }
 
-    /** One method per effect: after a new effect is added, every host has to implement it before it compiles. */
-    interface Host {
-        void send(NodeId target, byte[] packet);
+    /** Receives the effects that are only of concern to the parts of the node above its host. */
+    interface Receiver {
+        void orderEnded();
 
-        void sendToAll(byte[] packet);
+        void tokenAccepted(long atNanos);
 
-        void sendToOthers(byte[] packet);
-
-        /** The same as {@link #send} for hosts with one link to each peer. */
-        default void sendAgain(NodeId target, byte[] packet) {
-            send(target, packet);
-        }
-
-        /** Does nothing for hosts with one link to each peer. */
-        default void sendElsewhere(NodeId target, byte[] packet) {}
-
-        /** The same as {@link #sendToOthers} for hosts with one link to each peer. */
-        default void sendToOthersAgain(byte[] packet) {
-            sendToOthers(packet);
-        }
-
-        void persist(String name, byte[] value);
-
-        void discardPending();
-
-        void viewInstalled(RingView view);
-
-        /** Does nothing for hosts without a replicated store. */
-        default void orderEnded() {}
-
-        /** Does nothing for hosts without leases. */
-        default void tokenAccepted(long atNanos) {}
-
-        /** Does nothing for hosts without a replicated store. */
-        default void barriersReached(int count) {}
-
-        void quorumChanged(QuorumState quorum);
+        void barriersReached(int count);
 
         void quorumAnswered(long ticket, Optional<String> refusal, QuorumState state);
 
@@ -342,6 +295,21 @@ public sealed interface NodeEffect {
         void groupMessage(GroupMessage delivered);
 
         void sendFailed(long ticket, ClusterException.Code reason, String why);
+    }
+
+    /** One method per effect: after a new effect is added, every host has to implement it before it compiles. */
+    interface Host {
+        Receiver receiver();
+
+        void send(Send send);
+
+        void persist(String name, byte[] value);
+
+        void discardPending();
+
+        void viewInstalled(RingView view);
+
+        void quorumChanged(QuorumState quorum);
 
         void readConfiguration(long number, long holdNanos);
 

@@ -14,6 +14,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.group.GroupTable.Entry;
 import org.quorate.core.protocol.service.Service;
 import org.quorate.core.protocol.service.ServiceEffect;
@@ -253,7 +254,8 @@ public final class GroupService implements Service {
         boolean isMember = group != null && (group.present > 0 || isOwnEnd(group, gone));
         if (!isMember && !name.equals(STORE)) return;
         String text = group == null ? STORE_GROUP : group.text;
-        out.add(new ServiceEffect.GroupChanged(text, new GroupChange(table.members(name), joined, gone, reason)));
+        out.add(new ServiceEffect.Pass(
+                new NodeEffect.GroupChanged(text, new GroupChange(table.members(name), joined, gone, reason))));
     }
 
     /**
@@ -271,7 +273,7 @@ public final class GroupService implements Service {
         int others = table.members(plain).size();
         if (counting == 0 || others == 0) return;
         group.twinReported = true;
-        out.add(new ServiceEffect.Note(
+        out.add(ServiceEffect.note(
                 true,
                 "the groups \"" + plain + "\" with " + others + " and \"" + terminated + "\" with " + counting
                         + " members are different groups; C programs such as Pacemaker and Proxmox VE count the terminating"
@@ -359,7 +361,8 @@ public final class GroupService implements Service {
         LocalGroup group = local.get(name);
         if (group == null || group.present == 0) return;
         GroupMember member = new GroupMember(NodeId.of(from), sender);
-        out.add(new ServiceEffect.GroupMessage(group.text, member, payload, mine ? connection : -1));
+        out.add(new ServiceEffect.Pass(
+                new NodeEffect.GroupMessage(group.text, member, payload, mine ? connection : -1)));
     }
 
     private boolean isMine(Entry entry) {

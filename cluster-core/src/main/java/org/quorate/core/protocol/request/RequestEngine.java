@@ -173,6 +173,8 @@ public final class RequestEngine implements Engine<RequestInput, RequestEffect> 
         } else if (input instanceof RequestInput.Room) {
             roomAwaited = false;
             offer(out);
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
         checkInvariants();
     }

@@ -3,6 +3,7 @@ package org.quorate.core.protocol.ring;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
 import org.quorate.core.protocol.wire.CommitEntry;
 import org.quorate.core.protocol.wire.CommitToken;
@@ -84,7 +85,7 @@ final class Forming {
     private void sendOn(CommitToken token, Effects<RingEffect> out) {
         byte[] packet = CommitRotation.sendOn(token, state.self, state.next).encode();
         state.lastToken = packet;
-        out.add(new RingEffect.Send(state.next, packet));
+        out.add(RingEffect.send(Route.ONE, state.next, packet));
     }
 
     private void recover(CommitToken token, Effects<RingEffect> out) {
@@ -108,7 +109,7 @@ final class Forming {
         List<byte[]> toSend = new ArrayList<>();
         if (messagesMissing) for (Mcast message : order.heldAbove(low)) toSend.add(message.packet());
         if (!toSend.isEmpty())
-            out.add(new RingEffect.Note(
+            out.add(RingEffect.note(
                     false, "recovery of ring " + state.oldRingId + ": " + toSend.size() + " messages to resend"));
         order.startRecovery(begin.message());
         state.tokenVisit.startRecovery(begin.message(), toSend, receivedAll);
@@ -154,7 +155,7 @@ final class Forming {
         out.add(new RingEffect.TransitionalConfiguration(state.ringId, transitional, left));
         state.syncing = true;
         order.deliverRest(transitional, out);
-        out.add(new RingEffect.Note(false, "ring " + state.ringId + " formed with " + RingState.names(state.members)));
+        out.add(RingEffect.note(false, "ring " + state.ringId + " formed with " + RingState.names(state.members)));
         out.add(new RingEffect.RegularConfiguration(state.ringId, state.members, joined));
         order.openNewRing();
         state.candidates.reset(state.members);

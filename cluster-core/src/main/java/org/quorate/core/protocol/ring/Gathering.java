@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
 import org.quorate.core.protocol.wire.Join;
 import org.quorate.engine.Effects;
@@ -32,7 +34,7 @@ final class Gathering {
     /** Starts to look for a new membership. The ring id stays, because joins carry its sequence. */
     void enter(String why, Effects<RingEffect> out) {
         if (state.phase == RingPhase.OPERATIONAL || state.phase == RingPhase.IDLE)
-            out.add(new RingEffect.Note(false, "looking for a new ring: " + why));
+            out.add(RingEffect.note(false, "looking for a new ring: " + why));
         state.count("ring.gathers");
         state.discardTokens = true;
         forming.startOver();
@@ -184,15 +186,15 @@ final class Gathering {
     }
 
     private void sendJoin(Effects<RingEffect> out) {
-        out.add(new RingEffect.SendToAll(join().encode()));
+        out.add(RingEffect.send(Route.ALL, join().encode()));
         armJoin();
     }
 
     /** Sends the join again, over all links, because some nodes have not answered. The first one may have been lost. */
     void repeatJoin(Effects<RingEffect> out) {
         byte[] join = join().encode();
-        out.add(new RingEffect.Send(state.self, join));
-        out.add(new RingEffect.SendToOthersAgain(join));
+        out.add(RingEffect.send(Route.ONE, state.self, join));
+        out.add(RingEffect.send(Route.OTHERS_AGAIN, join));
         armJoin();
     }
 
@@ -214,7 +216,7 @@ final class Gathering {
         failed.remove((Integer) state.self);
         failed.add(state.self);
         Join leave = new Join(0, 0, state.self, known, failed, state.ringId.sequence());
-        out.add(new RingEffect.SendToOthers(leave.encode()));
+        out.add(RingEffect.send(Route.OTHERS, leave.encode()));
     }
 
     /**
@@ -227,7 +229,7 @@ final class Gathering {
             state.deadlines.set(Timer.TOKEN, state.nowNanos + state.timers.tokenNanos());
         } else {
             List<Integer> silent = state.candidates.giveUpSilent();
-            out.add(new RingEffect.Note(
+            out.add(RingEffect.note(
                     false, "no answer from " + RingState.names(silent) + " within the consensus timeout"));
             enter("consensus timeout", out);
         }
@@ -236,7 +238,7 @@ final class Gathering {
     /** Looks for a new membership, because no token came within the token timeout. */
     void onTokenLost(Effects<RingEffect> out) {
         state.count("ring.tokens-lost");
-        out.add(new RingEffect.TokenLost(state.ringId, state.phase));
+        out.add(new RingEffect.Pass(new NodeEffect.TokenLost(state.ringId, state.phase.name())));
         switch (state.phase) {
             case OPERATIONAL -> enter("the token was lost", out);
             case GATHER -> {

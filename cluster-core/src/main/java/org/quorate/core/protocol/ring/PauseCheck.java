@@ -1,6 +1,8 @@
 package org.quorate.core.protocol.ring;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
 import org.quorate.core.protocol.wire.Join;
 import org.quorate.engine.Effects;
@@ -44,11 +46,11 @@ final class PauseCheck {
         reported = true;
         state.count("ring.pauses");
         long least = state.nowNanos - stampedNanos - state.timers.pauseStampNanos();
-        out.add(new RingEffect.Paused(least));
+        out.add(new RingEffect.Pass(new NodeEffect.Paused(Duration.ofNanos(least))));
         state.deadlines.putOff(Timer.TOKEN, least);
         state.deadlines.putOff(Timer.TOKEN_WARNING, least);
         state.deadlines.putOff(Timer.CONSENSUS, least);
-        out.add(new RingEffect.Note(
+        out.add(RingEffect.note(
                 true,
                 "this process did not run for " + least / 1_000_000
                         + " ms: it was stopped, starved of processor time, or collecting garbage"));
@@ -59,7 +61,7 @@ final class PauseCheck {
      */
     boolean defer(Join join, Effects<RingEffect> out) {
         if (!isPaused()) return false;
-        if (deferredJoin == null) out.add(new RingEffect.DiscardPending());
+        if (deferredJoin == null) out.add(new RingEffect.Pass(new NodeEffect.DiscardPending()));
         deferredJoin = join;
         return true;
     }
@@ -71,7 +73,7 @@ final class PauseCheck {
         deferredJoin = null;
         stamp();
         if (messages == 0) return join;
-        out.add(new RingEffect.Note(
+        out.add(RingEffect.note(
                 true, messages + " messages that arrived while this process did not run were discarded"));
         return null;
     }

@@ -8,6 +8,7 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
 import org.quorate.core.protocol.wire.CommitToken;
 import org.quorate.core.protocol.wire.HoldCancel;
@@ -167,6 +168,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             if (eased) tokenPassing.wantToken(out);
         } else if (input instanceof RingInput.Leave) {
             leave(out);
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
         state.checkInvariants();
     }
@@ -200,7 +203,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
     /** Announces this ring to nodes outside it, if this node is the representative. */
     private void announce(Effects<RingEffect> out) {
         if (state.phase == RingPhase.OPERATIONAL && state.isRepresentative())
-            out.add(new RingEffect.SendToAll(new MergeDetect(state.self, 0, state.self, state.ringId).encode()));
+            out.add(RingEffect.send(Route.ALL, new MergeDetect(state.self, 0, state.self, state.ringId).encode()));
     }
 
     private void leave(Effects<RingEffect> out) {
@@ -238,8 +241,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             case TOKEN -> gathering.onTokenLost(out);
             case TOKEN_WARNING -> {
                 long warning = state.timers.tokenWarningNanos();
-                out.add(new RingEffect.Note(
-                        true, "no token for " + warning / 1_000_000 + " ms in ring " + state.ringId));
+                out.add(RingEffect.note(true, "no token for " + warning / 1_000_000 + " ms in ring " + state.ringId));
                 state.deadlines.set(Timer.TOKEN_WARNING, state.nowNanos + warning);
             }
             case RETRANSMIT -> {
@@ -251,7 +253,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             case ELSEWHERE -> {
                 if (state.phase != RingPhase.OPERATIONAL || state.lastToken == null || state.next == state.self) return;
                 state.count("ring.tokens-elsewhere");
-                out.add(new RingEffect.SendElsewhere(state.next, state.lastToken));
+                out.add(RingEffect.send(Route.ONE_ELSEWHERE, state.next, state.lastToken));
             }
             case HOLD -> {
                 if (state.phase == RingPhase.OPERATIONAL || state.phase == RingPhase.RECOVERY) state.resendToken(out);

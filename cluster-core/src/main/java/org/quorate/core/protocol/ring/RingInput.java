@@ -7,6 +7,7 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.wire.RingMessage;
 
 /** An event that a {@link RingEngine} handles. */
@@ -24,7 +25,7 @@ public sealed interface RingInput {
     /** Frames are waiting in the {@link FrameSource}. A token that is being held has to be released. */
     record FramesWaiting() implements RingInput {}
 
-    /** Asks for a round trip of the token. {@link RingEffect.RoundTripsDone} answers it. */
+    /** Asks for a round trip of the token. {@link NodeEffect.BarriersReached} answers it. */
     record AwaitRoundTrip() implements RingInput {}
 
     /**
@@ -47,7 +48,7 @@ public sealed interface RingInput {
     /** The transport reports for how long the hosts of these peers have not answered. */
     record HostsSilent(Map<NodeId, Duration> silences) implements RingInput {}
 
-    /** The answer to {@link RingEffect.DiscardPending}. */
+    /** The answer to {@link NodeEffect.DiscardPending}. */
     record Discarded(int messages) implements RingInput {}
 
     /** New timeouts and limits, and all nodes of the node list. Running timers keep their deadlines. */

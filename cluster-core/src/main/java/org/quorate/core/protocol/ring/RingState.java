@@ -8,6 +8,7 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
 import org.quorate.core.protocol.wire.SequenceNumbers;
 import org.quorate.engine.BrokenInvariantException;
@@ -116,13 +117,13 @@ final class RingState {
     }
 
     void resendToken(Effects<RingEffect> out) {
-        if (lastToken != null) out.add(new RingEffect.Send(next, lastToken));
+        if (lastToken != null) out.add(RingEffect.send(Route.ONE, next, lastToken));
     }
 
     /** Resends the token over every link, because the first copy was probably lost. */
     void repeatToken(Effects<RingEffect> out) {
         if (next == self) resendToken(out);
-        else if (lastToken != null) out.add(new RingEffect.SendAgain(next, lastToken));
+        else if (lastToken != null) out.add(RingEffect.send(Route.ONE_AGAIN, next, lastToken));
     }
 
     void count(String counter) {

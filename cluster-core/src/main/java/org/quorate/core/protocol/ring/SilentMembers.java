@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.wire.SilenceReport;
 import org.quorate.engine.Effects;
 
@@ -50,7 +51,7 @@ final class SilentMembers {
             }
         }
         if (silent.isEmpty()) return;
-        out.add(new RingEffect.SendToOthers(new SilenceReport(state.self, 0, state.ringId, silent).encode()));
+        out.add(RingEffect.send(Route.OTHERS, new SilenceReport(state.self, 0, state.ringId, silent).encode()));
         if (shortest < Math.max(LEAST_SILENCE_NANOS, state.timers.tokenNanos() / 3)) return;
         for (int witness : witnesses) if (!confirms(witness, silent)) return;
         state.count("ring.silences");

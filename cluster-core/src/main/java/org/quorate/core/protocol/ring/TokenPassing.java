@@ -1,5 +1,7 @@
 package org.quorate.core.protocol.ring;
 
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.ring.RingDeadlines.Timer;
 import org.quorate.core.protocol.wire.HoldCancel;
 import org.quorate.core.protocol.wire.Mcast;
@@ -67,7 +69,7 @@ final class TokenPassing {
             forming.install(out);
             pauseCheck.stamp();
         }
-        if (forward) out.add(new RingEffect.Send(state.next, packet));
+        if (forward) out.add(RingEffect.send(Route.ONE, state.next, packet));
         if (state.phase == RingPhase.OPERATIONAL) state.order.deliverReady(out);
         if (!recovering) out.add(ACCEPTED);
         if (roundTrips.isAwaited()) continueRoundTrips(recovering, token.seq(), out);
@@ -89,7 +91,7 @@ final class TokenPassing {
         int done = 0;
         if (recovering) roundTrips.restart();
         else done = roundTrips.visited(tokenSeq, state.order.delivered());
-        if (done > 0) out.add(new RingEffect.RoundTripsDone(done));
+        if (done > 0) out.add(new RingEffect.Pass(new NodeEffect.BarriersReached(done)));
         if (roundTrips.isAwaited()) wantToken(out);
     }
 
@@ -135,6 +137,6 @@ final class TokenPassing {
     void wantToken(Effects<RingEffect> out) {
         if (!held) return;
         held = false;
-        out.add(new RingEffect.SendToAll(new HoldCancel(state.self, 0, state.ringId).encode()));
+        out.add(RingEffect.send(Route.ALL, new HoldCancel(state.self, 0, state.ringId).encode()));
     }
 }

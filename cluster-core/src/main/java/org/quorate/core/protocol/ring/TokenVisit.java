@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.RetransmitRequest;
 import org.quorate.core.protocol.wire.SequenceNumbers;
@@ -217,7 +218,7 @@ final class TokenVisit {
             if (!request.ringId().equals(ringId)) continue;
             Mcast held = order.current().get(request.seq());
             if (held == null) continue;
-            out.add(new RingEffect.SendToOthersAgain(held.encodeForAll()));
+            out.add(RingEffect.send(Route.OTHERS_AGAIN, held.encodeForAll()));
             i.remove();
             sent++;
             retransmitted++;
@@ -260,7 +261,7 @@ final class TokenVisit {
             Mcast message = new Mcast(packet, self, kind, self, seq, ringId, true);
             order.store(message);
             lastOwnSeq = seq;
-            out.add(new RingEffect.SendToOthers(message.packet()));
+            out.add(RingEffect.send(Route.OTHERS, message.packet()));
         }
         return sent;
     }

@@ -2,6 +2,7 @@ package org.quorate.core.protocol.service;
 
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.sync.SyncEffect;
 import org.quorate.core.protocol.wire.ConfigVersionMessage;
 import org.quorate.core.protocol.wire.Parsed;
@@ -82,10 +83,10 @@ public final class ConfigVersionService implements Service {
         if (!mayCompare || compared) return;
         compared = true;
         if (version != 0 && highest != version)
-            out.add(new ServiceEffect.Outdated(
+            out.add(new ServiceEffect.Pass(new NodeEffect.Outdated(
                     highest,
                     "the configuration of this node has version " + version + ", but node " + highestNode
                             + " has version " + Long.toUnsignedString(highest)
-                            + "; copy the newest configuration to this node and start it again"));
+                            + "; copy the newest configuration to this node and start it again")));
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.sync.SyncEffect;
 import org.quorate.core.protocol.wire.MessageHeader;
 import org.quorate.core.protocol.wire.ServiceHeader;
@@ -128,13 +129,15 @@ public final class QuorumService implements Service {
             } else if (effect instanceof QuorumEngine.Effect.Decided decided) {
                 out.add(new ServiceEffect.QuorumDecided(decided.state()));
             } else if (effect instanceof QuorumEngine.Effect.Remember remember) {
-                out.add(new ServiceEffect.Persist("quorum/" + remember.name(), remember.value()));
+                out.add(new ServiceEffect.Pass(new NodeEffect.Persist("quorum/" + remember.name(), remember.value())));
             } else if (effect instanceof QuorumEngine.Effect.Done done) {
                 answer(done.request(), Optional.empty(), out);
             } else if (effect instanceof QuorumEngine.Effect.Refused refused) {
                 answer(refused.request(), Optional.of(refused.message()), out);
             } else if (effect instanceof QuorumEngine.Effect.Note note) {
-                out.add(new ServiceEffect.Note(false, note.message()));
+                out.add(ServiceEffect.note(false, note.message()));
+            } else {
+                throw new IllegalArgumentException("unknown effect " + effect);
             }
         };
     }

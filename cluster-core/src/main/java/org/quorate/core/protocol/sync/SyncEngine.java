@@ -69,11 +69,17 @@ public final class SyncEngine implements Engine<SyncInput, SyncEffect> {
         } else if (input instanceof SyncInput.Received received) {
             if (received.message() instanceof ServiceBuild build) onBuild(received.node(), build, out);
             else if (received.message() instanceof Barrier barrier) onBarrier(received.node(), barrier, out);
-        } else if (input instanceof SyncInput.TurnDone && ownTurn) {
-            ownTurn = false;
-            out.add(new SyncEffect.Multicast(new Barrier(ringId)));
+        } else if (input instanceof SyncInput.TurnDone) {
+            if (ownTurn) endOwnTurn(out);
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
         checkInvariants();
+    }
+
+    private void endOwnTurn(Effects<SyncEffect> out) {
+        ownTurn = false;
+        out.add(new SyncEffect.Multicast(new Barrier(ringId)));
     }
 
     private void abort(Effects<SyncEffect> out) {

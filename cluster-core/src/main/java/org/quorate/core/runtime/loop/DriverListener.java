@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
-import org.quorate.GroupChange;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
@@ -15,7 +14,7 @@ import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
 /** Receives the events of a {@link NodeDriver} in order, on the event loop. */
-public interface DriverListener {
+public interface DriverListener extends NodeEffect.Receiver {
     /** The engine has processed an input or a deadline. Its effects follow, and then {@link #stepped}. */
     void stepping();
 
@@ -24,21 +23,7 @@ public interface DriverListener {
 
     void viewInstalled(RingView view);
 
-    void orderEnded();
-
-    void tokenAccepted(long atNanos);
-
-    void barriersReached(int count);
-
     void quorumChanged(QuorumState quorum);
-
-    void groupChanged(String group, GroupChange change);
-
-    void groupMessage(NodeEffect.GroupMessage delivered);
-
-    void sendFailed(long ticket, ClusterException.Code reason, String why);
-
-    void quorumAnswered(long ticket, Optional<String> refusal, QuorumState state);
 
     /** A link went up or down, or its diagnosis changed. */
     void linkChanged(LinkStatus link);

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.GroupChange;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
@@ -289,33 +288,22 @@ public final class NodeDriver implements TransportListener, NodeEffect.Host {
     // effects of the engine
 
     @Override
-    public void send(NodeId target, byte[] packet) {
-        if (session != null) session.send(target, ByteBuffer.wrap(packet));
+    public NodeEffect.Receiver receiver() {
+        return events;
     }
 
     @Override
-    public void sendToAll(byte[] packet) {
-        if (session != null) session.sendToAll(ByteBuffer.wrap(packet));
-    }
-
-    @Override
-    public void sendToOthers(byte[] packet) {
-        if (session != null) session.sendToOthers(ByteBuffer.wrap(packet));
-    }
-
-    @Override
-    public void sendAgain(NodeId target, byte[] packet) {
-        if (session != null) session.sendAgain(target, ByteBuffer.wrap(packet));
-    }
-
-    @Override
-    public void sendElsewhere(NodeId target, byte[] packet) {
-        if (session != null) session.sendElsewhere(target, ByteBuffer.wrap(packet));
-    }
-
-    @Override
-    public void sendToOthersAgain(byte[] packet) {
-        if (session != null) session.sendToOthersAgain(ByteBuffer.wrap(packet));
+    public void send(NodeEffect.Send send) {
+        if (session == null) return;
+        ByteBuffer packet = ByteBuffer.wrap(send.packet());
+        switch (send.route()) {
+            case ONE -> session.send(NodeId.of(send.target()), packet);
+            case ONE_AGAIN -> session.sendAgain(NodeId.of(send.target()), packet);
+            case ONE_ELSEWHERE -> session.sendElsewhere(NodeId.of(send.target()), packet);
+            case ALL -> session.sendToAll(packet);
+            case OTHERS -> session.sendToOthers(packet);
+            case OTHERS_AGAIN -> session.sendToOthersAgain(packet);
+        }
     }
 
     @Override
@@ -456,45 +444,10 @@ public final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     @Override
-    public void orderEnded() {
-        events.orderEnded();
-    }
-
-    @Override
-    public void tokenAccepted(long atNanos) {
-        events.tokenAccepted(atNanos);
-    }
-
-    @Override
-    public void barriersReached(int count) {
-        events.barriersReached(count);
-    }
-
-    @Override
     public void quorumChanged(QuorumState quorum) {
         LOG.info("node {}: {}: {}", self, quorum.isQuorate() ? "quorate" : "not quorate", quorum.message());
         flight.quorumChanged(quorum);
         events.quorumChanged(quorum);
-    }
-
-    @Override
-    public void quorumAnswered(long ticket, Optional<String> refusal, QuorumState state) {
-        events.quorumAnswered(ticket, refusal, state);
-    }
-
-    @Override
-    public void groupChanged(String group, GroupChange change) {
-        events.groupChanged(group, change);
-    }
-
-    @Override
-    public void groupMessage(NodeEffect.GroupMessage delivered) {
-        events.groupMessage(delivered);
-    }
-
-    @Override
-    public void sendFailed(long ticket, Code reason, String why) {
-        events.sendFailed(ticket, reason, why);
     }
 
     @Override

@@ -149,6 +149,8 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         else if (input instanceof LeaseInput.Left) {
             contacts.left();
             giveUpAtOnce(out);
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
     }
 

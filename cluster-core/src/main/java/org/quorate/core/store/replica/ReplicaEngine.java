@@ -154,6 +154,8 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         } else if (input instanceof ReplicaInput.Configured now) {
             configuration = now;
             replica.tieBreak.configure(now.tieBreaker());
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
         proceed(nowNanos, out);
     }

@@ -12,6 +12,7 @@ import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.service.ServiceEffect;
 import org.quorate.core.protocol.sync.SyncEffect;
 import org.quorate.core.protocol.wire.CpgMcast;
@@ -32,13 +33,14 @@ class GroupServiceTest {
     private static final GroupMember OTHER = new GroupMember(NodeId.of(2), 20);
 
     private final GroupService service = new GroupService(1, 10, 1000);
-    private final List<ServiceEffect> out = new ArrayList<>();
+    /** The effects, and in place of each {@link ServiceEffect.Pass} the one that it passes. */
+    private final List<Object> out = new ArrayList<>();
 
     @Test
     void theOwnJoinIsTheFirstThingAMemberSees() {
         hear(2, new ProcJoin(G, 20));
         assertThat(out).isEmpty();
-        service.join("g", 0, out::add);
+        service.join("g", 0, this::collect);
         assertThat(sent()).containsExactly(new ProcJoin(G, 10));
         assertThat(service.refuse("g", 0)).isNull();
         hear(1, new ProcJoin(G, 10));
@@ -50,7 +52,7 @@ class GroupServiceTest {
     void warnsOnceIfTheSameNameWithANulHasMembersToo() {
         join();
         hear(2, new ProcJoin(GroupName.of("g\0"), 20));
-        assertThat(out).singleElement().isInstanceOfSatisfying(ServiceEffect.Note.class, note -> {
+        assertThat(out).singleElement().isInstanceOfSatisfying(NodeEffect.Note.class, note -> {
             assertThat(note.warning()).isTrue();
             assertThat(note.text()).contains("\"g\" with 1 and \"g\\0\" with 1 members are different groups");
         });
@@ -63,17 +65,17 @@ class GroupServiceTest {
     @Test
     void warnsAtTheOwnJoinIfTheSameNameWithoutTheNulHasMembers() {
         hear(2, new ProcJoin(G, 20));
-        service.join("g\0", 0, out::add);
+        service.join("g\0", 0, this::collect);
         out.clear();
         hear(1, new ProcJoin(GroupName.of("g\0"), 10));
-        assertThat(out).hasSize(2).first().isInstanceOf(ServiceEffect.Note.class);
+        assertThat(out).hasSize(2).first().isInstanceOf(NodeEffect.Note.class);
     }
 
     @Test
     void whoLeavesBeforeItCameInHearsNothingOfTheOthersUntilItsOwnJoin() {
         hear(2, new ProcJoin(G, 20));
-        service.join("g", 0, out::add);
-        service.leave("g", 0, out::add);
+        service.join("g", 0, this::collect);
+        service.leave("g", 0, this::collect);
         out.clear();
         hear(2, new CpgMcast(G, 20, 2, 0, new byte[] {1}));
         hear(2, new ProcJoin(G, 21));
@@ -94,7 +96,7 @@ class GroupServiceTest {
         hear(2, new ProcJoin(G, 20));
         out.clear();
         hear(2, new CpgMcast(G, 20, 2, 0, new byte[] {1}));
-        assertThat(out).singleElement().isInstanceOfSatisfying(ServiceEffect.GroupMessage.class, m -> {
+        assertThat(out).singleElement().isInstanceOfSatisfying(NodeEffect.GroupMessage.class, m -> {
             assertThat(m.sender()).isEqualTo(OTHER);
             assertThat(m.ticket()).isEqualTo(-1);
         });
@@ -103,20 +105,18 @@ class GroupServiceTest {
     @Test
     void anOwnMessageBringsItsTicketBackOnce() {
         join();
-        service.send("g", 0, new byte[] {7}, 42, out::add);
+        service.send("g", 0, new byte[] {7}, 42, this::collect);
         CpgMessage message = sent().get(0);
         hear(1, message);
         hear(1, message);
-        assertThat(out)
-                .extracting(e -> ((ServiceEffect.GroupMessage) e).ticket())
-                .containsExactly(42L, -1L);
+        assertThat(out).extracting(e -> ((NodeEffect.GroupMessage) e).ticket()).containsExactly(42L, -1L);
     }
 
     @Test
     void whoJoinsAgainWhileItsLeaveIsUnderWayIsAnotherMember() {
         join();
-        service.leave("g", 0, out::add);
-        service.join("g", 1, out::add);
+        service.leave("g", 0, this::collect);
+        service.join("g", 1, this::collect);
         assertThat(sent()).containsExactly(new ProcLeave(G, 10, CpgMessage.REASON_LEAVE), new ProcJoin(G, 11));
         assertThat(service.refuse("g", 0)).isEqualTo(Code.NOT_A_MEMBER);
         assertThat(service.refuse("g", 1)).isNull();
@@ -134,26 +134,26 @@ class GroupServiceTest {
     @Test
     void twoMembersOfOneNodeComeAndGoOnTheirOwn() {
         join();
-        service.join("g", 1, out::add);
-        service.join("g", 1, out::add);
+        service.join("g", 1, this::collect);
+        service.join("g", 1, this::collect);
         assertThat(sent()).containsExactly(new ProcJoin(G, 11));
         hear(1, new ProcJoin(G, 11));
         assertThat(out)
                 .containsExactly(changed(List.of(ME, second()), List.of(second()), List.of(), GroupChange.Reason.JOIN));
         out.clear();
-        service.send("g", 1, new byte[] {7}, 3, out::add);
+        service.send("g", 1, new byte[] {7}, 3, this::collect);
         hear(1, sent().get(0));
-        assertThat(out).singleElement().isInstanceOfSatisfying(ServiceEffect.GroupMessage.class, m -> {
+        assertThat(out).singleElement().isInstanceOfSatisfying(NodeEffect.GroupMessage.class, m -> {
             assertThat(m.sender()).isEqualTo(second());
             assertThat(m.ticket()).isEqualTo(3);
         });
         membershipTurn(new JoinList(List.of(new JoinList.Entry(10, G), new JoinList.Entry(11, G))));
-        service.leave("g", 0, out::add);
+        service.leave("g", 0, this::collect);
         hear(1, sent().get(0));
         assertThat(out).containsExactly(changed(List.of(second()), List.of(), List.of(ME), GroupChange.Reason.LEAVE));
         membershipTurn(new JoinList(List.of(new JoinList.Entry(11, G))));
         assertThat(service.isIdle()).isFalse();
-        service.leaveAll(out::add);
+        service.leaveAll(this::collect);
         assertThat(sent()).containsExactly(new ProcLeave(G, 11, CpgMessage.REASON_PROCESS_DOWN));
         hear(1, new ProcLeave(G, 11, CpgMessage.REASON_PROCESS_DOWN));
         assertThat(service.isIdle()).isTrue();
@@ -162,25 +162,25 @@ class GroupServiceTest {
     /** Takes the turn in a synchronisation and checks what the others are told of the own members. */
     private void membershipTurn(JoinList expected) {
         out.clear();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 8), List.of(1), List.of(1)), out::add);
-        service.turn(0, out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 8), List.of(1), List.of(1)), this::collect);
+        service.turn(0, this::collect);
         assertThat(sent()).contains(expected);
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         out.clear();
     }
 
     @Test
     void membersAreBoundedThoseThatAreLeavingIncluded() {
-        for (int i = 0; i < GroupService.MAX_LOCAL_MEMBERS; i++) service.join("g" + i % 7, i, out::add);
+        for (int i = 0; i < GroupService.MAX_LOCAL_MEMBERS; i++) service.join("g" + i % 7, i, this::collect);
         assertThat(sent()).hasSize(GroupService.MAX_LOCAL_MEMBERS);
-        service.leave("g0", 0, out::add);
+        service.leave("g0", 0, this::collect);
         out.clear();
-        service.join("h", GroupService.MAX_LOCAL_MEMBERS, out::add);
+        service.join("h", GroupService.MAX_LOCAL_MEMBERS, this::collect);
         assertThat(out).isEmpty();
         hear(1, new ProcJoin(GroupName.of("g0"), 10));
         hear(1, new ProcLeave(GroupName.of("g0"), 10, CpgMessage.REASON_LEAVE));
         out.clear();
-        service.join("h", GroupService.MAX_LOCAL_MEMBERS, out::add);
+        service.join("h", GroupService.MAX_LOCAL_MEMBERS, this::collect);
         assertThat(sent()).hasSize(1);
     }
 
@@ -194,8 +194,8 @@ class GroupServiceTest {
         hear(1, new ProcJoin(G, 99));
         hear(1, new ProcJoin(GroupName.of("other"), 10));
         out.clear();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 8), List.of(1), List.of(1)), out::add);
-        service.turn(0, out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 8), List.of(1), List.of(1)), this::collect);
+        service.turn(0, this::collect);
         assertThat(sent()).contains(new JoinList(List.of(new JoinList.Entry(10, G))));
     }
 
@@ -203,12 +203,12 @@ class GroupServiceTest {
     void sendingNeedsMembership() {
         assertThat(service.refuse("g", 0)).isEqualTo(Code.NOT_A_MEMBER);
         join();
-        service.leave("g", 0, out::add);
+        service.leave("g", 0, this::collect);
         assertThat(service.refuse("g", 0)).isEqualTo(Code.NOT_A_MEMBER);
         assertThat(service.isIdle()).isFalse();
         hear(1, new ProcLeave(G, 10, CpgMessage.REASON_LEAVE));
         assertThat(service.isIdle()).isTrue();
-        service.join("g", 1, out::add);
+        service.join("g", 1, this::collect);
         assertThat(service.refuse("g", 1)).isNull();
     }
 
@@ -218,21 +218,21 @@ class GroupServiceTest {
         membership(List.of(1, 2), List.of(1));
         hear(2, new ProcJoin(G, 20));
         out.clear();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1), List.of(1)), out::add);
-        service.turn(0, out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1), List.of(1)), this::collect);
+        service.turn(0, this::collect);
         assertThat(sent())
                 .containsExactly(new Downlist(2, List.of(2)), new JoinList(List.of(new JoinList.Entry(10, G))));
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(out).containsExactly(changed(List.of(ME), List.of(), List.of(OTHER), GroupChange.Reason.NODE_DOWN));
     }
 
     @Test
     void aNodeThatComesBringsItsMembers() {
         join();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), this::collect);
         hear(2, new JoinList(List.of(new JoinList.Entry(20, G))));
         assertThat(out).isEmpty();
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(out)
                 .containsExactly(changed(List.of(ME, OTHER), List.of(OTHER), List.of(), GroupChange.Reason.NODE_UP));
     }
@@ -244,22 +244,22 @@ class GroupServiceTest {
         membership(List.of(1, 2), List.of(1));
         hear(2, new ProcJoin(G, 20));
         out.clear();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 16), List.of(1), List.of(1)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 16), List.of(1), List.of(1)), this::collect);
         service.abort();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 20), List.of(1, 2), List.of(1)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 20), List.of(1, 2), List.of(1)), this::collect);
         service.abort();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 24), List.of(1, 2), List.of(1, 2)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 24), List.of(1, 2), List.of(1, 2)), this::collect);
         hear(2, new JoinList(List.of(new JoinList.Entry(20, G))));
         out.clear();
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(out)
                 .containsExactly(
                         changed(List.of(ME), List.of(), List.of(OTHER), GroupChange.Reason.NODE_DOWN),
                         changed(List.of(ME, OTHER), List.of(OTHER), List.of(), GroupChange.Reason.NODE_UP));
         out.clear();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 28), List.of(1, 2), List.of(1, 2)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 28), List.of(1, 2), List.of(1, 2)), this::collect);
         hear(2, new JoinList(List.of(new JoinList.Entry(20, G))));
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(out).as("it is forgotten afterwards").isEmpty();
     }
 
@@ -277,7 +277,7 @@ class GroupServiceTest {
     @Test
     void anAbortForgetsWhatWasHeard() {
         join();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), this::collect);
         hear(2, new JoinList(List.of(new JoinList.Entry(20, G))));
         service.abort();
         membership(List.of(1), List.of(1));
@@ -290,16 +290,16 @@ class GroupServiceTest {
         JoinList list = new JoinList(List.of(new JoinList.Entry(20, G)));
         ServiceEffect dropped = new ServiceEffect.Dropped("drop.group.join-list-out-of-turn");
         hear(2, list);
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), out::add);
-        service.activate(0, out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), this::collect);
+        service.activate(0, this::collect);
         hear(2, list);
         assertThat(out).containsExactly(dropped, dropped);
         out.clear();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 16), List.of(1, 2), List.of(1, 2)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 16), List.of(1, 2), List.of(1, 2)), this::collect);
         service.abort();
         hear(2, list);
         assertThat(out).containsExactly(dropped);
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(out).as("none of them was kept").containsExactly(dropped);
         assertThat(service.size()).isEqualTo(1);
     }
@@ -324,7 +324,7 @@ class GroupServiceTest {
 
     @Test
     void joinListsNameNoMoreMembersOfANodeThanOneCan() {
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), List.of(1, 2), List.of(1)), this::collect);
         List<JoinList.Entry> entries = new ArrayList<>();
         for (int pid = 1; pid <= JoinList.MAX_ENTRIES; pid++) entries.add(new JoinList.Entry(pid, G));
         hear(2, new JoinList(entries));
@@ -332,7 +332,7 @@ class GroupServiceTest {
         assertThat(out).as("said twice").isEmpty();
         hear(2, new JoinList(List.of(new JoinList.Entry(10_000, G), new JoinList.Entry(10_001, G))));
         assertThat(out).hasSize(2).containsOnly(new ServiceEffect.Dropped("drop.group.too-many-members"));
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(service.size()).isEqualTo(JoinList.MAX_ENTRIES);
     }
 
@@ -350,7 +350,7 @@ class GroupServiceTest {
         assertThat(out)
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        ServiceEffect.GroupMessage.class,
+                        NodeEffect.GroupMessage.class,
                         m -> assertThat(m.payload()).containsExactly(1, 2, 3));
     }
 
@@ -359,7 +359,7 @@ class GroupServiceTest {
         hear(2, new ProcJoin(G, 20));
         hear(2, piece(CpgPartial.Part.FIRST, 1));
         assertThat(service.partialBytes()).isZero();
-        service.join("g", 0, out::add);
+        service.join("g", 0, this::collect);
         hear(2, piece(CpgPartial.Part.FIRST, 1));
         assertThat(service.partialBytes()).as("the own join is not delivered").isZero();
         hear(1, new ProcJoin(G, 10));
@@ -378,15 +378,15 @@ class GroupServiceTest {
         hear(2, new ProcJoin(G, 20));
         hear(2, piece(CpgPartial.Part.FIRST, 1));
         assertThat(service.partialBytes()).isPositive();
-        service.leave("g", 0, out::add);
-        service.join("g", 1, out::add);
+        service.leave("g", 0, this::collect);
+        service.join("g", 1, this::collect);
         out.clear();
         hear(1, new ProcLeave(G, 10, CpgMessage.REASON_LEAVE));
         assertThat(service.partialBytes()).isZero();
         hear(1, new ProcJoin(G, 11));
         hear(2, piece(CpgPartial.Part.CONTINUED, 2));
         hear(2, piece(CpgPartial.Part.LAST, 3));
-        assertThat(out).noneMatch(ServiceEffect.GroupMessage.class::isInstance);
+        assertThat(out).noneMatch(NodeEffect.GroupMessage.class::isInstance);
     }
 
     @Test
@@ -403,9 +403,9 @@ class GroupServiceTest {
         hear(2, new ProcJoin(G, 20));
         hear(2, piece(CpgPartial.Part.FIRST, 1));
         assertThat(service.partialBytes()).isPositive();
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 16), List.of(1, 2), List.of(1, 2)), out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 16), List.of(1, 2), List.of(1, 2)), this::collect);
         hear(2, new JoinList(List.of(new JoinList.Entry(21, G))));
-        service.activate(0, out::add);
+        service.activate(0, this::collect);
         assertThat(service.partialBytes())
                 .as("its node does not list it any more")
                 .isZero();
@@ -430,7 +430,7 @@ class GroupServiceTest {
         hear(2, piece(CpgPartial.Part.FIRST, 1));
         hear(2, piece(CpgPartial.Part.CONTINUED, 2));
         hear(2, piece(CpgPartial.Part.LAST, 3));
-        assertThat(out).singleElement().isInstanceOf(ServiceEffect.GroupMessage.class);
+        assertThat(out).singleElement().isInstanceOf(NodeEffect.GroupMessage.class);
     }
 
     @Test
@@ -446,20 +446,24 @@ class GroupServiceTest {
     }
 
     private void join() {
-        service.join("g", 0, out::add);
+        service.join("g", 0, this::collect);
         hear(1, new ProcJoin(G, 10));
         out.clear();
     }
 
     private void membership(List<Integer> members, List<Integer> transitional) {
-        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), members, transitional), out::add);
-        service.activate(0, out::add);
+        service.begin(0, new SyncEffect.Begin(new RingId(1, 12), members, transitional), this::collect);
+        service.activate(0, this::collect);
     }
 
     private void hear(int from, CpgMessage message) {
         byte[] bytes = message.encode();
         assertThat(ServiceHeader.CPG).isEqualTo(service.id());
-        service.deliver(0, from, ByteBuffer.wrap(bytes), true, out::add);
+        service.deliver(0, from, ByteBuffer.wrap(bytes), true, this::collect);
+    }
+
+    private void collect(ServiceEffect effect) {
+        out.add(effect instanceof ServiceEffect.Pass pass ? pass.effect() : effect);
     }
 
     private List<CpgMessage> sent() {
@@ -475,8 +479,8 @@ class GroupServiceTest {
         return messages;
     }
 
-    private static ServiceEffect changed(
+    private static NodeEffect changed(
             List<GroupMember> members, List<GroupMember> joined, List<GroupMember> left, GroupChange.Reason reason) {
-        return new ServiceEffect.GroupChanged("g", new GroupChange(members, joined, left, reason));
+        return new NodeEffect.GroupChanged("g", new GroupChange(members, joined, left, reason));
     }
 }

@@ -24,6 +24,7 @@ import org.quorate.GroupChange;
 import org.quorate.GroupChange.Reason;
 import org.quorate.GroupMember;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.service.ServiceEffect;
 import org.quorate.core.protocol.sync.SyncEffect;
 import org.quorate.core.protocol.wire.CpgMcast;
@@ -133,7 +134,8 @@ class RecordedClientsTest {
     /** Gives each member that is in the group what the service says of it. */
     private void take() {
         for (ServiceEffect effect : out) {
-            if (effect instanceof ServiceEffect.GroupChanged changed) {
+            Object passed = effect instanceof ServiceEffect.Pass pass ? pass.effect() : effect;
+            if (passed instanceof NodeEffect.GroupChanged changed) {
                 GroupChange change = changed.change();
                 for (GroupMember joined : change.joined()) {
                     String key = key(changed.group(), joined);
@@ -147,7 +149,7 @@ class RecordedClientsTest {
                     if (key.startsWith(changed.group() + " ")) lines.add(line);
                 });
                 for (GroupMember left : change.left()) present.remove(key(changed.group(), left));
-            } else if (effect instanceof ServiceEffect.GroupMessage message) {
+            } else if (passed instanceof NodeEffect.GroupMessage message) {
                 String line = "from " + message.sender().node() + ":"
                         + message.sender().id() + " " + message.payload().length
                         + (message.payload().length < 64 ? " sum " + sum(message) : "");
@@ -159,7 +161,7 @@ class RecordedClientsTest {
         out.clear();
     }
 
-    private static long sum(ServiceEffect.GroupMessage message) {
+    private static long sum(NodeEffect.GroupMessage message) {
         long sum = 0;
         for (byte octet : message.payload()) sum += octet & 0xff;
         return sum;

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.quorate.NodeId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.wire.Join;
 import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.RingMessage;
@@ -78,11 +80,10 @@ class FormingTest {
 
     private void step(RingInput input) {
         engine.step(0, input, effect -> {
-            byte[] toSelf = effect instanceof RingEffect.SendToAll all
-                    ? all.packet()
-                    : effect instanceof RingEffect.Send send && send.target() == 2 ? send.packet() : new byte[0];
-            if (effect instanceof RingEffect.SendToAll all) sent.add(decode(all.packet()));
-            if (toSelf.length > 0) loopback.add(decode(toSelf));
+            if (!(effect instanceof RingEffect.Pass pass && pass.effect() instanceof NodeEffect.Send send)) return;
+            boolean toAll = send.route() == Route.ALL;
+            if (toAll) sent.add(decode(send.packet()));
+            if (toAll || (send.route() == Route.ONE && send.target() == 2)) loopback.add(decode(send.packet()));
         });
     }
 

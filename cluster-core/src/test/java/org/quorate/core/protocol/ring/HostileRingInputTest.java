@@ -15,6 +15,8 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.wire.CommitEntry;
 import org.quorate.core.protocol.wire.CommitToken;
 import org.quorate.core.protocol.wire.Join;
@@ -190,8 +192,9 @@ class HostileRingInputTest {
         Token token = new Token(2, 1, 1, 9, 0, 3, ring, 0, 0, 0, List.of(new RetransmitRequest(ring, 1)));
         visit.visit(token, ring, false, false, 3, out::add);
         assertThat(out).hasSize(1);
-        byte[] again = ((RingEffect.SendToOthersAgain) out.get(0)).packet();
-        assertThat(again).isEqualTo(mcast(2, 1, ring, new byte[] {5}).packet());
+        NodeEffect.Send again = (NodeEffect.Send) ((RingEffect.Pass) out.get(0)).effect();
+        assertThat(again.route()).isEqualTo(Route.OTHERS_AGAIN);
+        assertThat(again.packet()).isEqualTo(mcast(2, 1, ring, new byte[] {5}).packet());
     }
 
     @Test
@@ -286,11 +289,12 @@ class HostileRingInputTest {
     }
 
     private void perform(RingEffect effect) {
-        if (effect instanceof RingEffect.Send send) {
+        if (!(effect instanceof RingEffect.Pass pass && pass.effect() instanceof NodeEffect.Send send)) return;
+        if (send.route() == Route.ONE) {
             (send.target() == 1 ? loopback : sent).add(decoded(send.packet()));
-        } else if (effect instanceof RingEffect.SendToAll all) {
-            sent.add(decoded(all.packet()));
-            loopback.add(decoded(all.packet()));
+        } else if (send.route() == Route.ALL) {
+            sent.add(decoded(send.packet()));
+            loopback.add(decoded(send.packet()));
         }
     }
 

@@ -15,6 +15,8 @@ import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.effect.NodeEffect.Route;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.RingMessage;
@@ -81,8 +83,9 @@ class RollOverTest {
 
     private void step(RingEngine engine, RingInput input) {
         engine.step(0, input, effect -> {
-            if (effect instanceof RingEffect.SendToAll all) loopback.add(decode(all.packet()));
-            if (effect instanceof RingEffect.Send send) {
+            if (effect instanceof RingEffect.Pass pass
+                    && pass.effect() instanceof NodeEffect.Send send
+                    && (send.route() == Route.ONE || send.route() == Route.ALL)) {
                 RingMessage message = decode(send.packet());
                 loopback.add(message);
                 if (message instanceof Token token) tokens.add(token.tokenSeq());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.quorate.RingId;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.sync.SyncEffect;
 import org.quorate.core.protocol.wire.ConfigVersionMessage;
 
@@ -20,8 +21,9 @@ class ConfigVersionServiceTest {
         ConfigVersionService service = joined(2, 3);
         assertThat(out)
                 .singleElement()
+                .extracting(each -> ((ServiceEffect.Pass) each).effect())
                 .isInstanceOfSatisfying(
-                        ServiceEffect.Outdated.class,
+                        NodeEffect.Outdated.class,
                         outdated ->
                                 assertThat(outdated.why()).contains("version 2").contains("node 1 has version 3"));
         assertThat(service.synchronises()).isTrue();
