@@ -23,6 +23,7 @@ import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.runtime.loop.ConfigReader;
 import org.quorate.core.runtime.loop.NodeDriver;
 import org.quorate.core.runtime.loop.TransportPlan;
+import org.quorate.core.runtime.loop.TransportReports;
 import org.quorate.core.runtime.state.RingIdFile;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.SystemHost;
@@ -180,7 +181,8 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
                 LOG.warn("node {}: {}", self, warning);
             ConfigReader reader = new ConfigReader(self, settings.source(), settings.config(), links);
             NodeDriver driver = new NodeDriver(self, engine.engine(), store, events, reader);
-            session = NodeResources.transport(settings, options).open(links, driver);
+            session =
+                    NodeResources.transport(settings, options).open(links, new TransportReports(self, driver, events));
             begun = begin(new Running(session, store, driver, engine), sequence);
         } finally {
             settings.wipeKey(); // the transport keeps its own copy

@@ -3,14 +3,12 @@ package org.quorate.core.runtime.loop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
@@ -20,13 +18,11 @@ import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.runtime.jfr.FlightLogs;
-import org.quorate.engine.BrokenInvariantException;
 import org.quorate.engine.Engine;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.EventLoop;
 import org.quorate.spi.KeyChange;
 import org.quorate.spi.QuorumState;
-import org.quorate.spi.TransportListener;
 import org.quorate.spi.TransportSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any exception thrown on the event loop is logged and stops the node.
  */
-public final class NodeDriver implements TransportListener, NodeEffect.Host {
+public final class NodeDriver implements NodeEffect.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDriver.class);
     /** How long a node may work with an older configuration than the others. */
     private static final long CATCH_UP_NANOS = 20_000_000_000L;
@@ -81,7 +77,7 @@ public final class NodeDriver implements TransportListener, NodeEffect.Host {
     }
 
     /**
-     * Starts on the event loop of {@code opened}. Reports of the transport before that are dropped. Any thread, once.
+     * Starts on the event loop of {@code opened}. Inputs before that are dropped. Any thread, once.
      */
     public void begin(TransportSession opened, long savedRingSequence) {
         EventLoop loop = opened.loop();
@@ -184,7 +180,7 @@ public final class NodeDriver implements TransportListener, NodeEffect.Host {
         }
     }
 
-    private void fail(Throwable broken) {
+    void fail(Throwable broken) {
         fail(
                 Code.INTERNAL_ERROR,
                 "internal error: " + broken + "; the node has stopped and keeps its files. Send this message, the"
@@ -192,97 +188,23 @@ public final class NodeDriver implements TransportListener, NodeEffect.Host {
                 broken);
     }
 
-    private void fail(Code reason, String why, @Nullable Throwable cause) {
+    void fail(Code reason, String why, @Nullable Throwable cause) {
         if (stopped) return;
         halt();
         events.stopped(reason, why, cause);
     }
 
+    boolean isStopped() {
+        return stopped;
+    }
+
+    FlightLog flight() {
+        return flight;
+    }
+
     /** Returns the present links. On the event loop. */
     List<LinkStatus> links() {
         return session == null ? List.of() : session.links();
-    }
-
-    // reports of the transport
-
-    @Override
-    public void received(NodeId from, ByteBuffer message) {
-        byte[] copy = new byte[message.remaining()];
-        message.get(message.position(), copy);
-        submit(new NodeInput.Packet(copy));
-    }
-
-    @Override
-    public void linkChanged(LinkStatus link) {
-        guarded(() -> {
-            LOG.info(
-                    "node {}: link {} to node {} is {}: {}",
-                    self,
-                    link.link(),
-                    link.peer(),
-                    link.isUp() ? "up" : "down",
-                    link.message());
-            flight.linkChanged(link);
-            events.linkChanged(link);
-        });
-    }
-
-    @Override
-    public void linkDiagnosed(LinkStatus link) {
-        guarded(() -> {
-            LinkDiagnosis found = link.diagnosis();
-            if (found.kind().isTrouble()) LOG.warn("node {}: {}", self, found.message());
-            else LOG.info("node {}: {}", self, found.message());
-            flight.linkDiagnosed(link);
-            events.linkChanged(link);
-        });
-    }
-
-    @Override
-    public void mtuChanged(LinkStatus link) {
-        guarded(() -> flight.mtuChanged(link));
-    }
-
-    @Override
-    public void peerChanged(NodeId peer, boolean reachable, String why) {
-        if (!stopped) LOG.info("node {}: node {} is {}: {}", self, peer, reachable ? "reachable" : "unreachable", why);
-        guarded(() -> flight.peerChanged(peer, reachable, why));
-        if (reachable) guarded(() -> events.peerExited(peer, false));
-        if (reachable) submit(new NodeInput.PeerReachable(peer));
-    }
-
-    @Override
-    public void peerGone(NodeId peer) {
-        if (!stopped) LOG.info("node {}: the process of node {} has exited", self, peer);
-        guarded(() -> events.peerExited(peer, true));
-        submit(new NodeInput.PeerGone(peer));
-    }
-
-    @Override
-    public void hostsSilent(Map<NodeId, Duration> silences) {
-        submit(new NodeInput.HostsSilent(Map.copyOf(silences)));
-    }
-
-    @Override
-    public void newKeySeen(NodeId peer) {
-        submit(new NodeInput.LoadedKeySeen());
-    }
-
-    @Override
-    public void nodeIdClash(String evidence) {
-        guarded(() -> fail(
-                Code.NODE_ID_CLASH,
-                "another process uses node id " + self + " (" + evidence + "); give one of them another id",
-                null));
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-        guarded(() -> {
-            if (cause instanceof ClusterException known) fail(known.code(), String.valueOf(known.getMessage()), known);
-            else if (cause instanceof BrokenInvariantException) fail(cause);
-            else fail(Code.INTERNAL_ERROR, "the transport failed: " + cause, cause);
-        });
     }
 
     // effects of the engine

@@ -1,0 +1,113 @@
+package org.quorate.core.runtime.loop;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.LinkDiagnosis;
+import org.quorate.LinkStatus;
+import org.quorate.NodeId;
+import org.quorate.core.protocol.NodeInput;
+import org.quorate.engine.BrokenInvariantException;
+import org.quorate.spi.TransportListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs and records what the transport reports, and passes it to the engine and the listener. On the event loop. */
+public final class TransportReports implements TransportListener {
+    /** The driver's logger, so that one name selects everything about the ring and its links. */
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDriver.class);
+
+    private final NodeId self;
+    private final NodeDriver driver;
+    private final DriverListener events;
+
+    public TransportReports(NodeId self, NodeDriver driver, DriverListener events) {
+        this.self = self;
+        this.driver = driver;
+        this.events = events;
+    }
+
+    @Override
+    public void received(NodeId from, ByteBuffer message) {
+        byte[] copy = new byte[message.remaining()];
+        message.get(message.position(), copy);
+        driver.submit(new NodeInput.Packet(copy));
+    }
+
+    @Override
+    public void linkChanged(LinkStatus link) {
+        driver.run(() -> {
+            LOG.info(
+                    "node {}: link {} to node {} is {}: {}",
+                    self,
+                    link.link(),
+                    link.peer(),
+                    link.isUp() ? "up" : "down",
+                    link.message());
+            driver.flight().linkChanged(link);
+            events.linkChanged(link);
+        });
+    }
+
+    @Override
+    public void linkDiagnosed(LinkStatus link) {
+        driver.run(() -> {
+            LinkDiagnosis found = link.diagnosis();
+            if (found.kind().isTrouble()) LOG.warn("node {}: {}", self, found.message());
+            else LOG.info("node {}: {}", self, found.message());
+            driver.flight().linkDiagnosed(link);
+            events.linkChanged(link);
+        });
+    }
+
+    @Override
+    public void mtuChanged(LinkStatus link) {
+        driver.run(() -> driver.flight().mtuChanged(link));
+    }
+
+    @Override
+    public void peerChanged(NodeId peer, boolean reachable, String why) {
+        if (!driver.isStopped())
+            LOG.info("node {}: node {} is {}: {}", self, peer, reachable ? "reachable" : "unreachable", why);
+        driver.run(() -> driver.flight().peerChanged(peer, reachable, why));
+        if (reachable) driver.run(() -> events.peerExited(peer, false));
+        if (reachable) driver.submit(new NodeInput.PeerReachable(peer));
+    }
+
+    @Override
+    public void peerGone(NodeId peer) {
+        if (!driver.isStopped()) LOG.info("node {}: the process of node {} has exited", self, peer);
+        driver.run(() -> events.peerExited(peer, true));
+        driver.submit(new NodeInput.PeerGone(peer));
+    }
+
+    @Override
+    public void hostsSilent(Map<NodeId, Duration> silences) {
+        driver.submit(new NodeInput.HostsSilent(Map.copyOf(silences)));
+    }
+
+    @Override
+    public void newKeySeen(NodeId peer) {
+        driver.submit(new NodeInput.LoadedKeySeen());
+    }
+
+    @Override
+    public void nodeIdClash(String evidence) {
+        driver.run(() -> driver.fail(
+                Code.NODE_ID_CLASH,
+                "another process uses node id " + self + " (" + evidence + "); give one of them another id",
+                null));
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        driver.run(() -> {
+            if (cause instanceof ClusterException known)
+                driver.fail(known.code(), String.valueOf(known.getMessage()), known);
+            else if (cause instanceof BrokenInvariantException) driver.fail(cause);
+            else driver.fail(Code.INTERNAL_ERROR, "the transport failed: " + cause, cause);
+        });
+    }
+}
