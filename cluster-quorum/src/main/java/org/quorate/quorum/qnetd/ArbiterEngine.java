@@ -67,6 +67,8 @@ public final class ArbiterEngine implements Engine<ArbiterInput, ArbiterEffect> 
         if (input instanceof ArbiterInput.Received received) receive(nowNanos, session, received.frame(), out);
         else if (input instanceof ArbiterInput.Certified certified) session.certifiedName = certified.name();
         else if (input instanceof ArbiterInput.Disconnected end) remove(nowNanos, session, end.isOrderly(), out);
+        else if (!(input instanceof ArbiterInput.Connected))
+            throw new IllegalArgumentException("unknown input " + input);
         schedule(session);
     }
 

@@ -125,6 +125,7 @@ public final class VoteEngine implements QuorumEngine {
         else if (input instanceof Input.SettingsChanged changed) settingsChanged(changed.settings(), out);
         else if (input instanceof Input.Leaving) leaving(out);
         else if (input instanceof Input.Request request) request(nowNanos, request, out);
+        else throw new IllegalArgumentException("unknown input " + input);
         publish(false, out);
         // A request is answered after the decision that follows from it.
         answers.forEach(out::add);

@@ -83,7 +83,9 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
         if (input instanceof Pong pong) pong(nowNanos, pong.sentAtNanos(), out);
         else if (input instanceof DataSeen) dataSeen(nowNanos, out);
         else if (input instanceof Reconfigured changed) config = changed.link();
-        else if (input instanceof Unreachable report && up) goDown("the network reports: " + report.reason(), out);
+        else if (input instanceof Unreachable report) {
+            if (up) goDown("the network reports: " + report.reason(), out);
+        } else throw new IllegalArgumentException("unknown input " + input);
         checkInvariants();
     }
 

@@ -122,6 +122,8 @@ public final class PathMtu implements Engine<PathMtu.Input, LinkEffect> {
         } else if (input instanceof TooLong refused) {
             // the smallest size was rejected for another reason, so it is tried again after the timeout
             if (probing && refused.packetBytes() == candidate && candidate > least()) unanswered(nowNanos, out);
+        } else {
+            throw new IllegalArgumentException("unknown input " + input);
         }
     }
 

@@ -85,6 +85,7 @@ final class DeviceDriver implements Engine<DeviceInput, DeviceEffect.Poll> {
             heuristics.run(
                     options.heuristics().commands(),
                     passed -> host.execute(() -> inbox.add(new DeviceInput.HeuristicsDone(run.run(), passed))));
+        else throw new IllegalArgumentException("unknown effect " + effect);
     }
 
     /** Uses the connection after the store has received the votes so far: a message may confirm that one is lost. */
