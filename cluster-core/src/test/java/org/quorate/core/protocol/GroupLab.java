@@ -16,9 +16,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
-import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.spi.QuorumProvider;
-import org.quorate.spi.QuorumSettings;
 
 /**
  * Whole node engines with members in groups, in simulated time, on a network that loses what it is told to lose. One seed, one run.
@@ -94,95 +92,30 @@ final class GroupLab {
     }
 
     /** One node; its effects become events. */
-    final class Host extends BareHost {
-        final int id;
-        private final NodeEngine engine;
+    final class Host extends EngineHost {
         private final Ears ears;
         final List<String> notes = new ArrayList<>();
 
         @Nullable
         RingView view;
 
-        private long wakeAt = Long.MAX_VALUE;
-        private boolean stepping;
-        private final List<NodeInput> waiting = new ArrayList<>();
-
         Host(int id, Ears ears) {
-            this.id = id;
+            super(id, config, MAJORITY::open, 1000 * id, random, time, hosts);
             this.ears = ears;
-            QuorumSettings settings =
-                    new QuorumSettings(NodeId.of(id), config.nodes(), new TreeMap<>(), new TreeMap<>());
-            engine = new NodeEngine(
-                    config,
-                    NodeId.of(id),
-                    MAJORITY.open(settings),
-                    1000 * id,
-                    NodeEngine.MAX_PARTIAL_BYTES,
-                    random,
-                    RingNumbers.FROM_ZERO);
         }
 
         Map<String, Long> counters() {
             return new HashMap<>(engine.counters());
         }
 
-        /** Gives an input; one given while effects are performed is taken afterwards. */
-        void input(NodeInput input) {
-            waiting.add(input);
-            if (stepping) return;
-            stepping = true;
-            while (!waiting.isEmpty()) {
-                NodeInput next = waiting.remove(0);
-                List<NodeEffect> effects = new ArrayList<>();
-                engine.step(nowNanos(), next, effects::add);
-                for (NodeEffect effect : effects) effect.applyTo(this);
-            }
-            stepping = false;
-            arm();
-        }
-
-        private void arm() {
-            long deadline = engine.deadlineNanos();
-            if (deadline == Long.MAX_VALUE || deadline == wakeAt) return;
-            wakeAt = deadline;
-            at(Math.max(0, deadline - nowNanos()), this::wake);
-        }
-
-        private void wake() {
-            if (hosts.get(id) != this || engine.deadlineNanos() > nowNanos()) return;
-            List<NodeEffect> effects = new ArrayList<>();
-            engine.tick(nowNanos(), effects::add);
-            for (NodeEffect effect : effects) effect.applyTo(this);
-            arm();
-        }
-
-        private void deliver(int target, byte[] packet) {
+        @Override
+        void deliver(int target, byte[] packet) {
             if (target != id && packet.length >= LOST_FROM_BYTES && random.nextDouble() < loss) return;
             byte[] copy = packet.clone();
             at(HOP_NANOS, () -> {
                 Host host = hosts.get(target);
                 if (host != null) host.input(new NodeInput.Packet(copy));
             });
-        }
-
-        @Override
-        public void send(NodeId target, byte[] packet) {
-            deliver(target.value(), packet);
-        }
-
-        @Override
-        public void sendToAll(byte[] packet) {
-            for (int target : hosts.keySet()) deliver(target, packet);
-        }
-
-        @Override
-        public void sendToOthers(byte[] packet) {
-            for (int target : hosts.keySet()) if (target != id) deliver(target, packet);
-        }
-
-        @Override
-        public void discardPending() {
-            input(new NodeInput.Discarded(0));
         }
 
         @Override

@@ -21,7 +21,6 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
-import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.engine.Effects;
 import org.quorate.spi.QuorumEngine;
 import org.quorate.spi.QuorumProvider;
@@ -343,9 +342,7 @@ class NodeEngineTest {
     }
 
     /** One node; its effects become events. */
-    private final class Host extends BareHost {
-        final int id;
-        final NodeEngine engine;
+    private final class Host extends EngineHost {
         final List<RingView> views = new ArrayList<>();
         final List<String> messages = new ArrayList<>();
         final List<Long> persisted = new ArrayList<>();
@@ -361,53 +358,21 @@ class NodeEngineTest {
 
         int barriers;
         int multicasts;
-        private long wakeAt = Long.MAX_VALUE;
 
         Host(int id, ClusterConfig config) {
-            this.id = id;
-            QuorumSettings settings =
-                    new QuorumSettings(NodeId.of(id), config.nodes(), new TreeMap<>(), new TreeMap<>());
-            engine = new NodeEngine(
-                    config,
-                    NodeId.of(id),
-                    quorum.apply(settings),
-                    1,
-                    NodeEngine.MAX_PARTIAL_BYTES,
-                    new Random(id),
-                    RingNumbers.FROM_ZERO);
+            super(id, config, quorum, 1, new Random(id), time, hosts);
         }
 
         RingView view() {
             return views.isEmpty() ? null : views.get(views.size() - 1);
         }
 
-        void input(NodeInput input) {
-            List<NodeEffect> effects = new ArrayList<>();
-            engine.step(time.nowNanos(), input, effects::add);
-            perform(effects);
-        }
-
         void send(String group, String text, long ticket) {
             input(new NodeInput.Send(group, 0, text.getBytes(StandardCharsets.US_ASCII), ticket));
         }
 
-        private void perform(List<NodeEffect> effects) {
-            for (NodeEffect effect : effects) effect.applyTo(this);
-            long deadline = engine.deadlineNanos();
-            if (deadline != Long.MAX_VALUE && deadline != wakeAt) {
-                wakeAt = deadline;
-                time.at(Math.max(0, deadline - time.nowNanos()), this::wake);
-            }
-        }
-
-        private void wake() {
-            if (hosts.get(id) != this || engine.deadlineNanos() > time.nowNanos()) return;
-            List<NodeEffect> effects = new ArrayList<>();
-            engine.tick(time.nowNanos(), effects::add);
-            perform(effects);
-        }
-
-        private void deliver(int target, byte[] packet) {
+        @Override
+        void deliver(int target, byte[] packet) {
             if (cut && target != id) return;
             byte[] copy = packet.clone();
             time.at(HOP_NANOS, () -> {
@@ -417,20 +382,10 @@ class NodeEngineTest {
         }
 
         @Override
-        public void send(NodeId target, byte[] packet) {
-            deliver(target.value(), packet);
-        }
-
-        @Override
-        public void sendToAll(byte[] packet) {
-            for (int target : hosts.keySet()) deliver(target, packet);
-        }
-
-        @Override
         public void sendToOthers(byte[] packet) {
             multicasts++;
             if (losing) return;
-            for (int target : hosts.keySet()) if (target != id) deliver(target, packet);
+            super.sendToOthers(packet);
         }
 
         @Override
@@ -438,11 +393,6 @@ class NodeEngineTest {
             persisted.add(java.nio.ByteBuffer.wrap(value)
                     .order(java.nio.ByteOrder.LITTLE_ENDIAN)
                     .getLong());
-        }
-
-        @Override
-        public void discardPending() {
-            input(new NodeInput.Discarded(0));
         }
 
         @Override

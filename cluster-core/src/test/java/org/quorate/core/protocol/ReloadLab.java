@@ -1,7 +1,6 @@
 package org.quorate.core.protocol;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +19,11 @@ import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
-import org.quorate.core.protocol.ring.RingNumbers;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.Parsed;
 import org.quorate.core.protocol.wire.RingMessage;
 import org.quorate.spi.QuorumProvider;
 import org.quorate.spi.QuorumProvider.RuleDecision;
-import org.quorate.spi.QuorumSettings;
 
 /**
  * Nodes in simulated time that change their keys: each has a file with configuration and key, reading it takes time, and a packet is understood only by
@@ -133,9 +130,7 @@ final class ReloadLab {
     }
 
     /** One node; its effects are performed in order, held back while it reads. */
-    final class Node extends BareHost {
-        final int id;
-        final NodeEngine engine;
+    final class Node extends EngineHost {
         final List<String> messages = new ArrayList<>();
         final List<String> notes = new ArrayList<>();
         final List<String> ended = new ArrayList<>();
@@ -177,28 +172,14 @@ final class ReloadLab {
         @Nullable
         RingView view;
 
-        private final ArrayDeque<NodeEffect> waiting = new ArrayDeque<>();
         private @Nullable File read;
-        private boolean held;
-        private boolean performing;
-        private long wakeAt = Long.MAX_VALUE;
         private long tickets;
 
         Node(int id, File file) {
-            this.id = id;
+            super(id, file.config(), quorum::open, 1, new Random(random.nextLong()), time, nodes);
             this.file = file;
             this.inUse = file.key();
             this.peers = ids(file.config());
-            QuorumSettings settings = new QuorumSettings(
-                    NodeId.of(id), file.config().nodes(), file.config().quorumOptions(), new TreeMap<>());
-            engine = new NodeEngine(
-                    file.config(),
-                    NodeId.of(id),
-                    quorum.open(settings),
-                    1,
-                    NodeEngine.MAX_PARTIAL_BYTES,
-                    new Random(random.nextLong()),
-                    RingNumbers.FROM_ZERO);
         }
 
         String viewId() {
@@ -213,31 +194,8 @@ final class ReloadLab {
             input(new NodeInput.Send("g", 0, text.getBytes(StandardCharsets.US_ASCII), messages.size()));
         }
 
-        void input(NodeInput input) {
-            if (nodes.get(id) != this) return;
-            engine.step(nowNanos(), input, waiting::add);
-            perform();
-        }
-
-        private void perform() {
-            if (performing) return;
-            performing = true;
-            while (!held && !waiting.isEmpty()) waiting.remove().applyTo(this);
-            performing = false;
-            long deadline = engine.deadlineNanos();
-            if (deadline != Long.MAX_VALUE && deadline != wakeAt) {
-                wakeAt = deadline;
-                at(Math.max(0, deadline - nowNanos()), this::wake);
-            }
-        }
-
-        private void wake() {
-            if (nodes.get(id) != this || engine.deadlineNanos() > nowNanos()) return;
-            engine.tick(nowNanos(), waiting::add);
-            perform();
-        }
-
-        private void deliver(int target, byte[] packet) {
+        @Override
+        void deliver(int target, byte[] packet) {
             int sealedWith = inUse;
             boolean self = target == id;
             if (!peers.contains(target)) return;
@@ -262,30 +220,10 @@ final class ReloadLab {
         }
 
         @Override
-        public void send(NodeId target, byte[] packet) {
-            deliver(target.value(), packet);
-        }
-
-        @Override
-        public void sendToAll(byte[] packet) {
-            for (int target : nodes.keySet()) deliver(target, packet);
-        }
-
-        @Override
-        public void sendToOthers(byte[] packet) {
-            for (int target : nodes.keySet()) if (target != id) deliver(target, packet);
-        }
-
-        @Override
         public void persist(String name, byte[] value) {
             persisted = java.nio.ByteBuffer.wrap(value)
                     .order(java.nio.ByteOrder.LITTLE_ENDIAN)
                     .getLong();
-        }
-
-        @Override
-        public void discardPending() {
-            input(new NodeInput.Discarded(0));
         }
 
         @Override
@@ -306,7 +244,7 @@ final class ReloadLab {
 
         @Override
         public void readConfiguration(long number, long holdNanos) {
-            held = true;
+            hold();
             at(holdNanos, () -> release());
             if (readNanos == Long.MAX_VALUE) return;
             at(Math.abs(readNanos), () -> {
@@ -317,11 +255,6 @@ final class ReloadLab {
                                 : new NodeInput.ConfigurationRead(number, file.config(), file.key() != inUse));
                 release();
             });
-        }
-
-        private void release() {
-            held = false;
-            perform();
         }
 
         @Override
