@@ -65,7 +65,7 @@ class CoreArchitectureTest {
             Map.entry("store", Set.of("runtime", "files", "config", "system")),
             Map.entry("runtime", Set.of("protocol", "files", "config", "json", "system")),
             Map.entry("protocol", Set.of("config")),
-            Map.entry("files", Set.of("config", "pki", "json")),
+            Map.entry("files", Set.of("config", "pki", "json", "system")),
             Map.entry("config", Set.of()),
             Map.entry("pki", Set.of()),
             Map.entry("json", Set.of()),

@@ -1,5 +1,6 @@
 package org.quorate.core.files;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -70,7 +71,7 @@ public final class CertificateUpdate {
         } catch (IOException refused) {
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
-                    "the certificates in " + directory + " cannot be written (" + refused
+                    "the certificates in " + directory + " cannot be written (" + FileProblem.withFile(refused)
                             + "); check its permissions and the disk",
                     refused);
         }

@@ -21,6 +21,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.system.FileProblem;
 
 /**
  * Creates a cluster of one node in a directory: key, authority, certificate, configuration. The configuration is
@@ -210,7 +211,7 @@ public final class ClusterCreation {
     private static ClusterException unwritable(Path directory, IOException cause) {
         return new ClusterException(
                 Code.DATA_DIR_UNUSABLE,
-                "cannot write to the data directory " + directory + " (" + cause
+                "cannot write to the data directory " + directory + " (" + FileProblem.withFile(cause)
                         + "); check its permissions and the disk",
                 cause);
     }

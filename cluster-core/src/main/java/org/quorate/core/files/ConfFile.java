@@ -15,6 +15,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.ConfParser;
 import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.system.FileProblem;
 
 /** Reads a {@code corosync.conf} and the cluster key that belongs to it. Blocks. */
 public final class ConfFile {
@@ -50,7 +51,7 @@ public final class ConfFile {
         } catch (IOException unreadable) {
             throw new ClusterException(
                     Code.CONFIGURATION_INVALID,
-                    file + ": cannot be read (" + unreadable + "); check its permissions",
+                    file + ": cannot be read (" + FileProblem.withFile(unreadable) + "); check its permissions",
                     unreadable);
         }
         ConfParser.checkSize(bytes.length, file.toString());
@@ -96,7 +97,8 @@ public final class ConfFile {
         } catch (IOException unreadable) {
             throw new ClusterException(
                     Code.KEY_UNUSABLE,
-                    file + ": the key file cannot be read (" + unreadable + "); check its permissions",
+                    file + ": the key file cannot be read (" + FileProblem.withFile(unreadable)
+                            + "); check its permissions",
                     unreadable);
         }
         try {

@@ -12,6 +12,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.system.FileProblem;
 
 /**
  * What the nodes of a cluster need for TLS with their quorum device.
@@ -35,8 +36,8 @@ public record DeviceCertificates(X509Certificate authority, X509Certificate cert
         } catch (IOException | GeneralSecurityException damaged) {
             throw new ClusterException(
                     Code.KEY_UNUSABLE,
-                    "cannot read the certificates in " + directory + " (" + damaged + "); it needs " + AUTHORITY + ", "
-                            + CERTIFICATE + " and " + KEY + " (PKCS#8) in PEM",
+                    "cannot read the certificates in " + directory + " (" + FileProblem.withFile(damaged)
+                            + "); it needs " + AUTHORITY + ", " + CERTIFICATE + " and " + KEY + " (PKCS#8) in PEM",
                     damaged);
         }
     }

@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.system.FileProblem;
 
 /** Creates key files for clusters that are configured by hand. Source: corosync-keygen(8), pvecm.md 2 keygen. */
 public final class KeyFile {
@@ -25,7 +26,9 @@ public final class KeyFile {
             new DurableFiles(HostDisk.of(file)).replace(file, key, NodeFiles.SECRET);
         } catch (IOException refused) {
             throw new ClusterException(
-                    Code.KEY_UNUSABLE, "cannot write " + file + " (" + refused + "); check its directory", refused);
+                    Code.KEY_UNUSABLE,
+                    "cannot write " + file + " (" + FileProblem.withFile(refused) + "); check its directory",
+                    refused);
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.quorate.core.files;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -140,7 +141,7 @@ public final class Ownership {
         } catch (IOException refused) {
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
-                    "cannot read the owner and mode of " + file + " (" + refused
+                    "cannot read the owner and mode of " + file + " (" + FileProblem.withFile(refused)
                             + "); check the permissions of the directories above it",
                     refused);
         }

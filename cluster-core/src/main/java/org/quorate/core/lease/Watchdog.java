@@ -1,5 +1,6 @@
 package org.quorate.core.lease;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -73,7 +74,7 @@ final class Watchdog {
         } catch (IOException unusable) {
             throw new ClusterException(
                     Code.CONFIGURATION_INVALID,
-                    "cannot use the watchdog (" + unusable
+                    "cannot use the watchdog (" + FileProblem.withFile(unusable)
                             + "); allow this user to open it. On Proxmox VE, check that watchdog-mux runs; elsewhere, load a"
                             + " driver such as softdog, whose device only one node can use at a time",
                     unusable);

@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,8 +82,8 @@ final class LeaveOperation {
         } catch (IOException failed) {
             left.completeExceptionally(new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
-                    "node " + name + " has left the cluster, but its files cannot be moved to a backup (" + failed
-                            + "); delete the data directory",
+                    "node " + name + " has left the cluster, but its files cannot be moved to a backup ("
+                            + FileProblem.withFile(failed) + "); delete the data directory",
                     failed));
         } catch (RuntimeException failed) {
             stay.run();

@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -125,7 +126,8 @@ final class MemberServices implements AutoCloseable {
         } catch (IOException unusable) {
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + dataDir + " cannot be used (" + unusable + "); check its permissions",
+                    "the data directory " + dataDir + " cannot be used (" + FileProblem.withFile(unusable)
+                            + "); check its permissions",
                     unusable);
         }
     }

@@ -26,6 +26,7 @@ import org.quorate.core.join.server.ArbiterTokens;
 import org.quorate.core.join.server.JoinServer;
 import org.quorate.core.pki.ArbiterAuthority;
 import org.quorate.core.pki.CertificateRequest;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Services;
 import org.quorate.spi.ArbiterProvider;
@@ -86,7 +87,7 @@ final class RunningArbiter implements Arbiter {
         } catch (IOException failed) {
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + directory + " cannot be used (" + failed
+                    "the data directory " + directory + " cannot be used (" + FileProblem.withFile(failed)
                             + "); check its files and permissions",
                     failed);
         } finally {

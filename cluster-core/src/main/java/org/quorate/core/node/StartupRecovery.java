@@ -6,6 +6,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.DirectoryLock;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,8 @@ final class StartupRecovery {
         } catch (IOException failed) {
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + dataDir + " cannot be used (" + failed + "); check the disk",
+                    "the data directory " + dataDir + " cannot be used (" + FileProblem.withFile(failed)
+                            + "); check the disk",
                     failed);
         }
     }

@@ -34,6 +34,7 @@ import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.reconfig.CommittedConfig.SealedKey;
+import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,7 +108,7 @@ public final class ChangeFiles {
         try {
             return isThere(ROSTER) ? new String(bytes(folder.resolve(ROSTER)), StandardCharsets.UTF_8) : "";
         } catch (IOException failed) {
-            throw unusable("the files in it cannot be read (" + failed + "); check its permissions", failed);
+            throw unusable("the files in it cannot be read (" + FileProblem.withFile(failed) + "); check its permissions", failed);
         }
     }
 

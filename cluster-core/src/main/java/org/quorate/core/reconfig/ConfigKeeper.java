@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -101,7 +102,7 @@ final class ConfigKeeper {
         } catch (IOException failed) {
             throw new ClusterException(
                     Code.STORAGE_FAILED,
-                    "node " + cluster.self() + " cannot write the configuration (" + failed
+                    "node " + cluster.self() + " cannot write the configuration (" + FileProblem.withFile(failed)
                             + "); check the space and the permissions of its disk",
                     failed);
         }

@@ -20,6 +20,7 @@ import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
+import org.quorate.core.system.FileProblem;
 
 /** Answers the node that makes a change. Thread-safe. */
 final class ConfigMember implements RequestHandler {
@@ -142,7 +143,8 @@ final class ConfigMember implements RequestHandler {
             object(
                     problems,
                     Code.STORAGE,
-                    "cannot write the configuration (" + failed + "); check the space and the permissions of its disk");
+                    "cannot write the configuration (" + FileProblem.withFile(failed)
+                            + "); check the space and the permissions of its disk");
         }
     }
 

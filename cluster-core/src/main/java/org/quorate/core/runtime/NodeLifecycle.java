@@ -1,5 +1,6 @@
 package org.quorate.core.runtime;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -144,7 +145,8 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
         if (failure instanceof ClusterException refused) {
             finish(NodeState.FAILED, String.valueOf(refused.getMessage()), refused);
         } else if (failure instanceof IOException) {
-            String why = "cannot read the durable state (" + failure + "); check the data directory";
+            String why =
+                    "cannot read the durable state (" + FileProblem.withFile(failure) + "); check the data directory";
             finish(NodeState.FAILED, why, new ClusterException(Code.DATA_DIR_UNUSABLE, why, failure));
         } else {
             String why = "cannot start the node: " + failure;

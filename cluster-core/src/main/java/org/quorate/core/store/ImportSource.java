@@ -25,7 +25,6 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
 import org.quorate.StoreEntry;
 import org.quorate.Transaction;
-import org.quorate.core.store.db.FileProblem;
 import org.quorate.core.store.db.InvalidEntry;
 import org.quorate.core.store.db.StoreDatabase;
 import org.quorate.core.store.db.TreeFile;
@@ -34,6 +33,7 @@ import org.quorate.core.store.tree.TreeBuilder;
 import org.quorate.core.store.tree.TreeCommand;
 import org.quorate.core.store.tree.TreeEntry;
 import org.quorate.core.store.tree.TreeLimits;
+import org.quorate.core.system.FileProblem;
 import org.quorate.internal.StorePath;
 
 /** Reads and checks everything that an import would copy: a backup, a {@code config.db} or a directory. Blocks. */

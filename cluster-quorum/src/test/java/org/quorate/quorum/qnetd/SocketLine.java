@@ -89,6 +89,8 @@ final class SocketLine implements Line {
         try (plain) {
             plain.shutdownOutput();
             plain.getInputStream().readAllBytes();
+        } catch (SocketTimeoutException open) {
+            throw new AssertionError("the arbiter has left a connection open", open);
         } catch (IOException ignored) {
             // the arbiter closed it first
         }

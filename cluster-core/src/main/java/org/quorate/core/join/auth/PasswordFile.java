@@ -28,6 +28,7 @@ import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Ownership;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
+import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,7 +108,9 @@ public final class PasswordFile {
         try {
             disk.replace(file, text, MODE);
         } catch (IOException failed) {
-            throw unusable("cannot be written (" + failed + "); check its directory and the disk", failed);
+            throw unusable(
+                    "cannot be written (" + FileProblem.withFile(failed) + "); check its directory and the disk",
+                    failed);
         } finally {
             Arrays.fill(text, (byte) 0);
         }
@@ -140,7 +143,7 @@ public final class PasswordFile {
         try {
             disk.delete(file);
         } catch (IOException failed) {
-            throw unusable("cannot be removed (" + failed + "); check its directory", failed);
+            throw unusable("cannot be removed (" + FileProblem.withFile(failed) + "); check its directory", failed);
         }
     }
 

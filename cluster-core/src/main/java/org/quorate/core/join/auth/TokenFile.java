@@ -22,6 +22,7 @@ import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
+import org.quorate.core.system.FileProblem;
 import org.quorate.internal.Durations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,7 +145,7 @@ public final class TokenFile {
         try {
             disk.delete(file);
         } catch (IOException failed) {
-            throw unusable("cannot be removed (" + failed + "); check its directory", failed);
+            throw unusable("cannot be removed (" + FileProblem.withFile(failed) + "); check its directory", failed);
         }
     }
 
@@ -271,7 +272,9 @@ public final class TokenFile {
         try {
             disk.replace(file, text, PasswordFile.MODE);
         } catch (IOException failed) {
-            throw unusable("cannot be written (" + failed + "); check its directory and the disk", failed);
+            throw unusable(
+                    "cannot be written (" + FileProblem.withFile(failed) + "); check its directory and the disk",
+                    failed);
         } finally {
             Arrays.fill(text, (byte) 0);
         }

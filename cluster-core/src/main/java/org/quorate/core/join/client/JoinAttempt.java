@@ -38,6 +38,7 @@ import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.SoftwareVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -330,7 +331,7 @@ final class JoinAttempt {
         } catch (IOException failed) {
             throw new JoinFailure(
                     Why.DIRECTORY_UNUSABLE,
-                    "the join failed and cannot be undone in " + directory + " now (" + failed
+                    "the join failed and cannot be undone in " + directory + " now (" + FileProblem.withFile(failed)
                             + "); join again, which undoes it first",
                     failed);
         }

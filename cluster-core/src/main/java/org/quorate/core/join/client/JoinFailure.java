@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.system.FileProblem;
 
 /** A failed join. This host is unchanged. */
 public final class JoinFailure extends ClusterException {
@@ -29,7 +30,8 @@ public final class JoinFailure extends ClusterException {
     static JoinFailure unusable(Path directory, IOException cause) {
         return new JoinFailure(
                 Why.DIRECTORY_UNUSABLE,
-                "cannot use the data directory " + directory + " (" + cause + "); check its permissions and the disk",
+                "cannot use the data directory " + directory + " (" + FileProblem.withFile(cause)
+                        + "); check its permissions and the disk",
                 cause);
     }
 

@@ -18,6 +18,7 @@ import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.runtime.jfr.FlightLogs;
+import org.quorate.core.system.FileProblem;
 import org.quorate.engine.Engine;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.EventLoop;
@@ -245,7 +246,7 @@ public final class NodeDriver implements NodeEffect.Host {
             if (failure != null)
                 fail(
                         Code.STORAGE_FAILED,
-                        name + " could not be written to disk (" + failure
+                        name + " could not be written to disk (" + FileProblem.withFile(failure)
                                 + "); check the disk, then start the node again",
                         failure);
             effects.release();

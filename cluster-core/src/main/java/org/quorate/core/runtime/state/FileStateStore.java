@@ -1,5 +1,6 @@
 package org.quorate.core.runtime.state;
 
+import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -104,7 +105,10 @@ public final class FileStateStore implements StateStore {
             throw unusable(directory, "is not a directory", "choose another path", notADirectory);
         } catch (IOException refused) {
             throw unusable(
-                    directory, "cannot be used (" + refused + ")", "check its permissions and the disk", refused);
+                    directory,
+                    "cannot be used (" + FileProblem.withFile(refused) + ")",
+                    "check its permissions and the disk",
+                    refused);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeLimits;
+import org.quorate.core.system.FileProblem;
 import org.sqlite.SQLiteErrorCode;
 
 /**

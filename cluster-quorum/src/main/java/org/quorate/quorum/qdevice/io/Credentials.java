@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -72,7 +74,13 @@ final class Credentials {
             try {
                 return cachedContext(directory);
             } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
-                throw new IOException("cannot use the files in " + directory + " (" + unusable + ")", unusable);
+                throw new IOException(
+                        "cannot use the files in " + directory + " ("
+                                + (unusable instanceof NoSuchFileException
+                                        ? "missing: "
+                                        : unusable instanceof AccessDeniedException ? "no permission: " : "")
+                                + unusable.getMessage() + ")",
+                        unusable);
             }
         }
         throw new IOException("found neither " + AUTHORITY + " nor " + BUNDLE + " in " + directories);

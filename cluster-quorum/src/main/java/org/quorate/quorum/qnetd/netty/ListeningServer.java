@@ -113,8 +113,8 @@ final class ListeningServer implements Server {
     }
 
     private static ClusterException cannotListen(InetSocketAddress address, Throwable cause) {
-        String failure =
-                "the arbiter cannot listen on " + NetUtil.toSocketAddressString(address) + " (" + cause + "); ";
+        String failure = "the arbiter cannot listen on " + NetUtil.toSocketAddressString(address) + " ("
+                + cause.getMessage() + "); ";
         return isLocal(address.getAddress())
                 ? new ClusterException(
                         Code.PORT_BUSY, failure + "stop the program that uses the port, or choose another", cause)

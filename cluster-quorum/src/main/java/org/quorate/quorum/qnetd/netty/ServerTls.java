@@ -1,7 +1,9 @@
 package org.quorate.quorum.qnetd.netty;
 
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,7 +44,9 @@ final class ServerTls implements AutoCloseable {
 
     /** Describes a failure, with its remedy if that is known. */
     static String explain(Throwable failure) {
-        String text = failure.toString();
+        Throwable cause =
+                failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
+        String text = Objects.requireNonNullElse(cause.getMessage(), "the connection ended during the handshake");
         if (!text.contains("Illegal server name"))
             return text.substring(0, Math.min(text.length(), 200)); // may quote all input
         return "Java rejects the server name that this client sends, as it does that of corosync-qdevice;"

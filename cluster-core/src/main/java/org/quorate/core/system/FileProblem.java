@@ -1,15 +1,24 @@
-package org.quorate.core.store.db;
+package org.quorate.core.system;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 
 /** Says why a file cannot be read or written. The JDK often gives only its name. */
 public final class FileProblem {
     private FileProblem() {}
+
+    /** Returns the reason, and the file if the failure names one. */
+    public static String withFile(Throwable failure) {
+        if (failure instanceof FileSystemException known && known.getFile() != null)
+            return known.getFile() + ": " + of(known);
+        return Objects.requireNonNullElse(failure.getMessage(), "the system gives no reason");
+    }
 
     /** Returns the reason without the name of the file. */
     public static String of(IOException failure) {
@@ -18,6 +27,8 @@ public final class FileProblem {
         if (failure instanceof FileAlreadyExistsException) return "it already exists; choose another name";
         if (failure instanceof AccessDeniedException)
             return "the node's user (" + System.getProperty("user.name") + ") has no permission";
+        if (failure instanceof NotDirectoryException) return "it is no directory";
+        if (failure instanceof DirectoryNotEmptyException) return "it is not empty";
         String reason = failure instanceof FileSystemException ? null : failure.getMessage();
         return Objects.requireNonNullElse(reason, "the system gives no reason");
     }
