@@ -168,7 +168,7 @@ class ConsoleBrowserTest {
 
     @Test
     void aSurvivorSeesWhatDoesNotWorkAndFindsTheWayOut() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3);
+        try (TestCluster cluster = ConsoleTourTest.patientCluster(3, ClusterConfig.builder("orchard"));
                 Console console = Console.on(cluster.node(1)).port(0).start()) {
             for (ClusterManager node : cluster.nodes()) {
                 node.singleton("mailer", lease -> () -> {});

@@ -332,7 +332,7 @@ class ConsoleTourTest {
     }
 
     /** Starts nodes with a token timeout that tolerates a browser beside them. */
-    private static TestCluster patientCluster(int nodes, ClusterConfig.Builder config) {
+    static TestCluster patientCluster(int nodes, ClusterConfig.Builder config) {
         config.totem(TotemConfig.DEFAULT.withToken(Duration.ofSeconds(3), Duration.ZERO));
         for (int i = 1; i <= nodes; i++) config.node(NodeConfig.of(i, "node-" + i, "127.0.0." + i));
         ClusterKey key = ClusterKey.generate();
