@@ -17,6 +17,7 @@ import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.SQLiteOpenMode;
 import org.sqlite.jdbc4.JDBC4Connection;
@@ -176,6 +177,8 @@ final class Sqlite {
 
     /** Returns whether the content of an existing file is the problem, and not the disk or the permissions. */
     static boolean isDamage(SQLException problem) {
-        return DAMAGE.contains(problem.getErrorCode());
+        boolean isCutShort = problem instanceof SQLiteException known
+                && known.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ;
+        return isCutShort || DAMAGE.contains(problem.getErrorCode());
     }
 }
