@@ -8,8 +8,9 @@ import java.util.stream.Stream;
  * One version of the {@link ClusterStore}. Everything that is read from it belongs together. Immutable, and cheap: a
  * snapshot shares all unchanged entries with the store.
  *
- * <p>The methods throw an {@link IllegalArgumentException} for a path that begins or ends with a slash, has two in a row,
- * or has the name {@code .} or {@code ..}. A name that is invalid in another way is just not found.
+ * <p>Nothing is found at an invalid path. But if it would name an existing entry without its superfluous slashes and
+ * dots, as {@code /a} or {@code ./a/} do, the methods throw an {@link IllegalArgumentException} instead of denying that
+ * entry.
  *
  * <p>Only Quorate implements this interface.
  */

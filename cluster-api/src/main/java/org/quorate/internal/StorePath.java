@@ -1,5 +1,9 @@
 package org.quorate.internal;
 
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** The rule for paths in the store. Names are compared by their bytes in UTF-8. */
 public final class StorePath {
     /** Maximum length of a path in bytes of UTF-8. */
@@ -35,15 +39,17 @@ public final class StorePath {
     }
 
     /**
-     * Checks a path at which a reader has found nothing. A name that no entry can have is simply absent, but a path
-     * such as {@code /a} or {@code ./a} means an entry that may exist.
+     * Checks a path at which a reader has found nothing. An invalid path is simply absent, unless it is another spelling
+     * of one that {@code exists}, such as {@code /a} or {@code ./a}. The empty path is the root.
      *
-     * @throws IllegalArgumentException if it has a slash too many, or the name {@code .} or {@code ..}
+     * @throws IllegalArgumentException if it is such a spelling
      */
-    public static void checkSpelling(String path) {
+    public static void checkSpelling(String path, Predicate<String> exists) {
         if (path.isEmpty() || isValid(path)) return;
-        String enclosed = "/" + path + "/";
-        if (enclosed.contains("//") || enclosed.contains("/./") || enclosed.contains("/../")) any(path);
+        String meant = Stream.of(path.split("/"))
+                .filter(name -> !name.isEmpty() && !name.equals("."))
+                .collect(Collectors.joining("/"));
+        if (!meant.equals(path) && exists.test(meant)) any(path);
     }
 
     /** Returns whether {@code path} is the path of an entry. */

@@ -1,6 +1,5 @@
 package org.quorate.core.files;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -24,6 +23,7 @@ import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.system.FileProblem;
 
 /**
  * Creates the certificates that a node's directory lacks, or renews the node's certificate. Existing keys are kept. A

@@ -1,6 +1,5 @@
 package org.quorate.core.files;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.system.FileProblem;
 
 /**
  * Refuses secrets that other users can read, and directories in which other users can replace files. Files may belong

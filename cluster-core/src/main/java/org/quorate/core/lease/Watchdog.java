@@ -1,6 +1,5 @@
 package org.quorate.core.lease;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.store.lease.LeaseTimes;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.WatchdogDevice;
 import org.quorate.core.system.WatchdogDevice.Disarming;

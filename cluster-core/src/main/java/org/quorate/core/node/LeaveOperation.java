@@ -1,6 +1,5 @@
 package org.quorate.core.node;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.Progress;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.Membership;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 
 /**

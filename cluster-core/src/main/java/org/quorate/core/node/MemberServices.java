@@ -1,6 +1,5 @@
 package org.quorate.core.node;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -33,6 +32,7 @@ import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -108,7 +108,9 @@ public final class ChangeFiles {
         try {
             return isThere(ROSTER) ? new String(bytes(folder.resolve(ROSTER)), StandardCharsets.UTF_8) : "";
         } catch (IOException failed) {
-            throw unusable("the files in it cannot be read (" + FileProblem.withFile(failed) + "); check its permissions", failed);
+            throw unusable(
+                    "the files in it cannot be read (" + FileProblem.withFile(failed) + "); check its permissions",
+                    failed);
         }
     }
 

@@ -1,6 +1,5 @@
 package org.quorate.core.reconfig;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.files.StoredConfig;
+import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

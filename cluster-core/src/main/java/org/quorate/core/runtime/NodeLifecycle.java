@@ -1,6 +1,5 @@
 package org.quorate.core.runtime;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,6 +25,7 @@ import org.quorate.core.runtime.loop.NodeDriver;
 import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.runtime.loop.TransportReports;
 import org.quorate.core.runtime.state.RingIdFile;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.SystemHost;
 import org.quorate.internal.StateStore;

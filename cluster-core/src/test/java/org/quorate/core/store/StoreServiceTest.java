@@ -71,7 +71,7 @@ class StoreServiceTest {
         try (TestCluster cluster = TestCluster.start(1)) {
             ClusterStore store = cluster.node(1).store();
             store.put("limits/orders", "500").join();
-            for (String path : List.of("/limits", "limits/", "/", "limits//orders", "./limits", "a/../limits"))
+            for (String path : List.of("/limits", "limits/", "limits//orders", "./limits"))
                 for (ThrowingCallable read : List.<ThrowingCallable>of(
                         () -> store.get(path),
                         () -> store.list(path),
@@ -80,7 +80,9 @@ class StoreServiceTest {
                     assertThatThrownBy(read)
                             .isInstanceOf(IllegalArgumentException.class)
                             .hasMessageContaining(path);
-            for (String absent : List.of("", "limits/.none", "limits/a\tb", "limits/" + "x".repeat(300)))
+            assertThatThrownBy(() -> store.list("/")).isInstanceOf(IllegalArgumentException.class);
+            for (String absent : List.of(
+                    "", "/", "/none", "a/../limits", "limits/.none", "limits/a\tb", "limits/" + "x".repeat(300)))
                 assertThat(store.get(absent)).isEmpty();
         }
     }

@@ -1,6 +1,5 @@
 package org.quorate.core.runtime.state;
 
-import org.quorate.core.system.FileProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -31,6 +30,7 @@ import org.quorate.core.files.DirectoryLock;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.StateStore;
 import org.slf4j.Logger;

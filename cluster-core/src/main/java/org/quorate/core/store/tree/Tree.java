@@ -101,7 +101,7 @@ public final class Tree implements StoreSnapshot {
     @Override
     public Optional<StoreEntry> get(String path) {
         Inode inode = root.find(path);
-        if (inode == null) StorePath.checkSpelling(path);
+        if (inode == null) StorePath.checkSpelling(path, meant -> get(meant).isPresent());
         return inode == null ? Optional.empty() : Optional.of(new TreeEntry(path, inode));
     }
 
@@ -109,7 +109,8 @@ public final class Tree implements StoreSnapshot {
     public List<StoreEntry> list(String directory) {
         TreeEntry entry = entry(directory);
         if (entry == null) {
-            StorePath.checkSpelling(directory);
+            StorePath.checkSpelling(
+                    directory, meant -> meant.isEmpty() || get(meant).isPresent());
             return List.of();
         }
         Location location = entry.location();

@@ -82,12 +82,12 @@ class TreeTest {
     }
 
     @Test
-    void findsNothingAtInvalidPathsAndRefusesMisspeltOnes() {
+    void findsNothingAtInvalidPaths() {
         apply(BEGIN.put("a/b", "1"));
-        for (String path : List.of("", "a/b/c", "a/bc", "b"))
+        for (String path : List.of("", "/", "/b", "b/", "a//c", "a/..", "../a", "a/b/c", "a/bc", "b"))
             assertThat(tree.get(path)).as(path).isEmpty();
-        for (String path : List.of("/", "/a", "a/", "a//b", "a/b/"))
-            assertThatThrownBy(() -> tree.get(path), path).isInstanceOf(IllegalArgumentException.class);
+        for (String misspelt : List.of("/a", "a/", "a//b", "a/b/"))
+            assertThatThrownBy(() -> tree.get(misspelt)).as(misspelt).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
