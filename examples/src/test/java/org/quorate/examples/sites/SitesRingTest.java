@@ -56,6 +56,7 @@ class SitesRingTest {
             nodes.add(builder.start());
         }
         await("three of three sites", 0, "3 of 3 sites [a, b, c], 2 needed");
+        await("the second node agrees", 1, "3 of 3 sites [a, b, c], 2 needed");
         assertThat(nodes.get(1).isQuorate()).isTrue();
         nodes.get(2).close();
         await("two of three sites", 0, "2 of 3 sites [a, b], 2 needed");
