@@ -157,7 +157,8 @@ class LauncherCacheTest {
     @Test
     void theToolsOfMacosAreEnough() throws Exception {
         Path tools = Files.createDirectory(folder.resolve("tools"));
-        for (String tool : "bash chmod cksum cp env find ln locale ls mkdir mktemp mv nice rm sync touch".split(" "))
+        for (String tool :
+                "bash chmod cksum cp env find grep ln locale ls mkdir mktemp mv nice rm sync touch".split(" "))
             TestLauncher.writeScript(tools.resolve(tool), "exec " + find(tool) + " \"$@\"");
         TestLauncher.writeScript(tools.resolve("readlink"), "[ \"$1\" != -f ] && exec " + find("readlink") + " \"$@\"");
         TestLauncher.writeScript(tools.resolve("stat"), """

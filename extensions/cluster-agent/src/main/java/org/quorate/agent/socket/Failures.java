@@ -12,12 +12,10 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterException.Problem;
 import org.quorate.agent.json.JsonObject;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns exceptions into the message and the reason that a user or client receives. */
 public final class Failures {
-    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
     private static final Pattern EXCEPTION = Pattern.compile(
             "\\b(?:java|javax|jdk|sun|com|org|io)\\.(?:[a-z]\\w*\\.){1,8}(?:\\w+\\$)?(\\w*)(?:Exception|Error)\\b(: |)");
 
@@ -61,7 +59,8 @@ public final class Failures {
         if (message != null && isForUsers(cause)) return inWords(message);
         String words = inWords(cause.toString());
         if (cause instanceof IOException || cause instanceof UncheckedIOException) return words;
-        LOG.warn("unexpected failure", cause);
+        // Not in a field: a command that only reports a refusal would pay for the start of logging.
+        LoggerFactory.getLogger(Failures.class).warn("unexpected failure", cause);
         return "internal error (" + words + "); please report it with the log, which has the details";
     }
 
