@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -48,18 +49,20 @@ final class Completion {
                 .map(Completion::quote)
                 .collect(Collectors.joining(" \\\n    ", "_arguments -S -C \\\n    ", ""));
         String function = "_" + command.qualifiedName("_");
-        return """
+        return String.format(
+                Locale.ROOT,
+                """
                 %s() {
                   local curcontext=$curcontext state state_descr line
                   local -A opt_args
                   %s && return
                 %s}
 
-                %s""".formatted(
-                        function,
-                        call,
-                        below.isEmpty() ? "" : dispatch(function, below),
-                        below.stream().map(Completion::zsh).collect(Collectors.joining()));
+                %s""",
+                function,
+                call,
+                below.isEmpty() ? "" : dispatch(function, below),
+                below.stream().map(Completion::zsh).collect(Collectors.joining()));
     }
 
     private static String dispatch(String function, List<CommandSpec> commands) {
@@ -67,14 +70,14 @@ final class Completion {
                 .map(each ->
                         quote(each.name() + ":" + summary(each.usageMessage().description())))
                 .collect(Collectors.joining("\n    "));
-        return """
+        return String.format(Locale.ROOT, """
                   local -a subcommands=(
                     %s)
                   case $state in
                     command) _describe command subcommands ;;
                     arguments) (( $+functions[%2$s_$words[1]] )) && %2$s_$words[1] ;;
                   esac
-                """.formatted(described, function);
+                """, described, function);
     }
 
     private static String option(String name, OptionSpec option) {

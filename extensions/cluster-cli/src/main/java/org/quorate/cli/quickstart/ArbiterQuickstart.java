@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
@@ -85,7 +86,7 @@ public final class ArbiterQuickstart {
             kill(one, two);
             cut(one, two);
         });
-        narrator.print(NEXT_STEPS.formatted(Narrator.COMMAND));
+        narrator.print(String.format(Locale.ROOT, NEXT_STEPS, Narrator.COMMAND));
     }
 
     /** The wire needs a fixed configuration. An application calls {@code setQuorumDevice}, which also sets up TLS. */

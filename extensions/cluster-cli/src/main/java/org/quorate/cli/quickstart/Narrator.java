@@ -3,6 +3,7 @@ package org.quorate.cli.quickstart;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Prints the steps of an example, and the events of its nodes if they are wanted or explain a failure. */
@@ -38,7 +39,7 @@ final class Narrator {
 
     /** Begins a step. */
     void step(String text) {
-        print("\n" + "[%7s] ".formatted(since(Duration.ZERO)) + text + "\n");
+        print("\n" + String.format(Locale.ROOT, "[%7s] ", since(Duration.ZERO)) + text + "\n");
     }
 
     /** Continues a step. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +114,7 @@ public final class Quickstart {
             cutLink();
             restartNode();
         });
-        narrator.print(NEXT_STEPS.formatted(Narrator.COMMAND));
+        narrator.print(String.format(Locale.ROOT, NEXT_STEPS, Narrator.COMMAND));
     }
 
     private void formCluster() {
