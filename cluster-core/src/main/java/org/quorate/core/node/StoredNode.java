@@ -50,6 +50,7 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
                 self,
                 ConfFile.key(conf),
                 Optional.of(dataDir),
-                Optional.of(ConfFileSource.ofMember(directory.confFile())));
+                Optional.of(ConfFileSource.ofMember(directory.confFile())),
+                entry().votes() == 0 ? directory.pendingVotes(self) : 0);
     }
 }

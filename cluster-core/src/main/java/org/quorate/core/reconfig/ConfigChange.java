@@ -231,8 +231,19 @@ final class ConfigChange {
                 .toList();
     }
 
+    /** While the members apply new votes one after another, as after a join, quorum is lost for a moment. */
+    private boolean awaitQuorum() {
+        long end = clock.getAsLong() + Math.min(STARTUP.toNanos(), remaining().toNanos());
+        while (!cluster.isQuorate() && clock.getAsLong() < end && isEverybodyOnline()) cluster.pause(PERIOD);
+        return cluster.isQuorate();
+    }
+
+    private boolean isEverybodyOnline() {
+        return cluster.online().size() >= files.read().settings().nodes().size();
+    }
+
     private Optional<CommittedConfig> latest() {
-        if (!cluster.isQuorate())
+        if (!awaitQuorum())
             throw refused(
                     Problem.Code.NOT_QUORATE,
                     "the configuration cannot be changed: the cluster has no quorum; start the missing nodes, or, if"

@@ -41,13 +41,15 @@ final class NodeReadiness {
     /** Nodes that were members without a replica, such as daemons. While they are listed, no store is created. */
     private final Set<NodeId> withoutReplica = new HashSet<>();
 
+    private boolean awaitsVotes;
     private StoreCondition store = StoreCondition.ABSENT;
     private @Nullable View view;
     private @Nullable Quorum quorum;
     private EventLoop.@Nullable Alarm joined;
 
-    NodeReadiness(NodeId self, StoreGroup group, Callbacks callbacks) {
+    NodeReadiness(NodeId self, int promisedVotes, StoreGroup group, Callbacks callbacks) {
         this.self = self;
+        this.awaitsVotes = promisedVotes > 0;
         this.group = group;
         this.callbacks = callbacks;
     }
@@ -119,6 +121,8 @@ final class NodeReadiness {
         if (!decision.isQuorate())
             return notReady("the node is not quorate: " + decision.state().message());
         int configured = group.config().node(self).map(NodeConfig::votes).orElse(0);
+        awaitsVotes &= configured == 0;
+        if (awaitsVotes) return notReady("the node is new, and the other members have not given it its votes yet.");
         for (var each : decision.state().votes())
             if (each.node().equals(self) && each.votes() < configured)
                 return notReady("the node has " + each.votes() + " of its " + configured

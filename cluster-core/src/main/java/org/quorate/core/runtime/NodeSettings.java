@@ -16,10 +16,26 @@ import org.quorate.core.runtime.loop.ConfigurationSource;
  * @param dataDir the directory for the node's durable state, which is created if it is missing; empty to keep it in
  *     memory
  * @param source where the node reads its configuration when the cluster reloads; without one, reloads fail on this node
+ * @param promisedVotes the votes that a new node gets when it has been in the ring; 0 if it has all of them
  */
 @SuppressWarnings("ArrayRecordComponent") // the key has one copy, so that it can be wiped
 public record NodeSettings(
-        ClusterConfig config, NodeId self, byte[] key, Optional<Path> dataDir, Optional<ConfigurationSource> source) {
+        ClusterConfig config,
+        NodeId self,
+        byte[] key,
+        Optional<Path> dataDir,
+        Optional<ConfigurationSource> source,
+        int promisedVotes) {
+    /** Creates the settings of a node that has its votes. */
+    public NodeSettings(
+            ClusterConfig config,
+            NodeId self,
+            byte[] key,
+            Optional<Path> dataDir,
+            Optional<ConfigurationSource> source) {
+        this(config, self, key, dataDir, source, 0);
+    }
+
     /** Overwrites the key. */
     public void wipeKey() {
         Arrays.fill(key, (byte) 0);

@@ -118,6 +118,12 @@ class NodeBuilderTest {
             if (isPreparedFirst) assertThat(pear.prepare().isNew()).isTrue();
             try (ClusterManager joined = pear.start()) {
                 assertThat(joined.store().list("certificates")).hasSize(8);
+                assertThat(get(joined.status())
+                                .view()
+                                .member(joined.self().id())
+                                .orElseThrow()
+                                .votes())
+                        .isEqualTo(1);
             }
         }
     }
