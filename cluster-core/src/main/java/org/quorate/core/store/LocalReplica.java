@@ -61,7 +61,7 @@ final class LocalReplica {
     private boolean isWarned;
     private StoreCondition condition = StoreCondition.ABSENT;
 
-    private record Running(ReplicaEngine engine, ReplicaDriver driver) {}
+    private record Running(ReplicaEngine engine, ReplicaDriver driver, ReplicatedTree data) {}
 
     LocalReplica(
             NodeId self,
@@ -103,7 +103,7 @@ final class LocalReplica {
     private void begin(Content content, boolean isVisible) {
         ReplicatedTree data = new ReplicatedTree(content.tree(), isVisible, history, watches, requests, leases);
         ReplicaEngine engine = new ReplicaEngine(self, content.state(), data);
-        running = new Running(engine, new ReplicaDriver(group, engine, leases, new Host(data)));
+        running = new Running(engine, new ReplicaDriver(group, engine, leases, new Host(data)), data);
         if (configuration != null) accept(configuration);
         if (quorum != null) accept(quorum);
         reportCondition();
@@ -172,6 +172,17 @@ final class LocalReplica {
     /** Leaves the group. Idempotent. */
     void close() {
         if (running != null) running.driver.close();
+    }
+
+    /** Leaves the group for good, and runs {@code done} on any thread when the disk has all that was applied. */
+    void stop(Runnable done) {
+        close();
+        Running last = running;
+        if (last != null) {
+            Tree tree = last.data.tree();
+            last.engine.stop().ifPresent(change -> disk.run(storage -> storage.write(change, tree)));
+        }
+        disk.run(storage -> done.run());
     }
 
     boolean isServing() {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStore;
@@ -16,6 +17,7 @@ import org.quorate.Registration;
 import org.quorate.StoreStatus;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.NodeService;
+import org.quorate.core.runtime.NodeState;
 import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
@@ -26,12 +28,15 @@ import org.quorate.core.store.lease.LeaseCommand;
 import org.quorate.core.store.lease.LeaseEngine;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.system.OwnThread;
 
 /**
  * A node's part of the replicated store. The event loop runs the replication engine, which applies the log to the tree.
  * One thread writes the disk. Callers read the newest tree without waiting. Thread-safe.
  */
 public final class StoreService implements NodeService {
+    private static final long LAST_WRITE_MILLIS = 1000;
+
     private final NodeRuntime runtime;
     private final NodeId self;
     private final ReplicaGroup group;
@@ -44,6 +49,7 @@ public final class StoreService implements NodeService {
     private final LeaseDriver leases;
     private final LocalReplica replica;
     private final ReplicaAdmin admin;
+    private final AtomicBoolean isStopped = new AtomicBoolean();
     private volatile boolean hadData;
 
     /**
@@ -153,10 +159,23 @@ public final class StoreService implements NodeService {
         return counters;
     }
 
+    /** A node that has failed writes nothing more. */
+    private boolean isOrderly() {
+        return runtime.state() == NodeState.MEMBER
+                && !group.loop().inLoop()
+                && disk.problem().isEmpty();
+    }
+
     @Override
     public void close() {
         ClusterException closed = new ClusterException(Code.CLOSED, "node " + self + " has stopped");
-        group.loop().execute(replica::close);
+        if (isOrderly() && !isStopped.getAndSet(true)) {
+            CompletableFuture<Void> saved = new CompletableFuture<>();
+            group.loop().execute(() -> replica.stop(() -> saved.complete(null)));
+            boolean unused = OwnThread.await(saved, LAST_WRITE_MILLIS); // without it, the log still has everything
+        } else {
+            group.loop().execute(replica::close);
+        }
         requests.stop(closed);
         admin.stop(closed);
         watches.stop(closed);

@@ -87,6 +87,24 @@ class DamagedNodeTest {
         }
     }
 
+    /** The change comes so shortly before the stop that no regular checkpoint has it. */
+    @Test
+    void aChangeJustBeforeAnOrderlyStopIsKnownAsCommitted(@TempDir Path two) {
+        try (TestCluster cluster =
+                TestCluster.start(2, (number, builder) -> builder.dataDir(two.resolve("" + number)))) {
+            for (int round = 0; round < 2; round++) {
+                cluster.node(1).store().put("balance", "old").join();
+                cluster.node(1).store().put("balance", "confirmed " + round).join();
+                cluster.kill(1);
+                cluster.kill(2);
+                cluster.restart(1); // alone, so only its own disk can tell
+                assertThat(cluster.node(1).store().get("balance").orElseThrow().text())
+                        .isEqualTo("confirmed " + round);
+                cluster.restart(2);
+            }
+        }
+    }
+
     @Test
     void aLostMarkLosesNoData() throws IOException {
         Files.delete(data.resolve("store.mark"));

@@ -240,6 +240,17 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
                 replica.log.write(replica.applied.checkpoint(), replica.recall.confirmed(), isCheckpointDue)));
     }
 
+    /**
+     * Returns a last transaction with the newest checkpoint, unless the disk has that. It follows the one that may be
+     * under way. The engine takes no more inputs afterwards. After a restart, the replica then knows which of its
+     * entries were committed, and notices if the others have lost them.
+     */
+    public Optional<LogChange> stop() {
+        LogChange unused = replica.log.written();
+        if (!replica.log.isCheckpointOld()) return Optional.empty();
+        return Optional.of(replica.log.write(replica.applied.checkpoint(), replica.recall.confirmed(), true));
+    }
+
     @Override
     public void tick(long nowNanos, Effects<ReplicaEffect> out) {
         if (nowNanos < deadlineNanos()) return;
