@@ -353,6 +353,8 @@
         <checks.arg>-XDquick</checks.arg>
         <tests.checks.arg>-XDquick</tests.checks.arg>
         <spotless.check.skip>true</spotless.check.skip>
+        <!-- many of these tests wait for timeouts -->
+        <tests.forks>6</tests.forks>
         <maven.source.skip>true</maven.source.skip>
       </properties>
     </profile>
