@@ -79,6 +79,7 @@ class RecordedDirectoriesTest {
                 start(node("quince").joinIfAbsent(request.password(RecordDirectories.PASSWORD.toCharArray())));
         assertThat(quince.store().withTimeout(LONG).latest().join().get("after"))
                 .isPresent();
+        stop(); // running nodes replace files
         try (Stream<Path> files = Files.walk(top)) {
             assertThat(files).noneMatch(file -> file.getFileName().toString().contains("damaged"));
         }
