@@ -26,7 +26,6 @@ import org.quorate.core.config.ConfSection;
 import org.quorate.core.config.ConfSection.ConfKey;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.json.StrictJson;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
@@ -155,17 +154,6 @@ public final class NodeDirectory {
                                         .map(NodeConfig::displayName)
                                         .collect(Collectors.joining(", "))
                                 + "; add the node to the configuration"));
-    }
-
-    /** Returns the votes that a node gets when it is in the ring for the first time; 0 if it has been there. */
-    public int pendingVotes(NodeId node) {
-        try {
-            return Roster.parse(NodeFiles.read(directory, NodeFiles.ROSTER))
-                    .pendingVotes()
-                    .getOrDefault(node.value(), 0);
-        } catch (IOException | StrictJson.Malformed unknown) {
-            return 0; // no roster, or one that the first change of the configuration reports as damaged
-        }
     }
 
     /** Returns problems that do not prevent the node from running. */

@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -12,6 +13,9 @@ import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.NodeFiles;
+import org.quorate.core.files.Roster;
+import org.quorate.core.json.StrictJson;
 import org.quorate.core.runtime.NodeSettings;
 
 /**
@@ -43,6 +47,17 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
                 .toList();
     }
 
+    /** Returns the votes that the node gets when it is in the ring for the first time; 0 if it has been there. */
+    private int pendingVotes(Path dataDir) {
+        try {
+            return Roster.parse(NodeFiles.read(dataDir, NodeFiles.ROSTER))
+                    .pendingVotes()
+                    .getOrDefault(self.value(), 0);
+        } catch (IOException | StrictJson.Malformed unknown) {
+            return 0; // no roster, or one that the first change of the configuration reports as damaged
+        }
+    }
+
     /** Returns the settings of the node in {@code dataDir}. Reads the key. */
     NodeSettings settings(Path dataDir) {
         return new NodeSettings(
@@ -51,6 +66,6 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
                 ConfFile.key(conf),
                 Optional.of(dataDir),
                 Optional.of(ConfFileSource.ofMember(directory.confFile())),
-                entry().votes() == 0 ? directory.pendingVotes(self) : 0);
+                entry().votes() == 0 ? pendingVotes(dataDir) : 0);
     }
 }
