@@ -264,7 +264,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
         StoredNode stored = ready.node();
         for (String warning : stored.warnings(clock)) LOG.warn("{}", warning);
         wait.forOneOf(stored.entry().addresses().values());
-        NodeSettings settings = stored.settings(environment.dataDir());
+        NodeSettings settings = stored.settings(
+                environment.dataDir(), ready.isJoined() ? environment.votes().orElse(1) : 0);
         try {
             NodeParts parts = NodeParts.build(settings, options, leases, clock);
             EmbeddedClusterManager node =

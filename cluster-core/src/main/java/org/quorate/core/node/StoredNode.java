@@ -58,14 +58,18 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
         }
     }
 
-    /** Returns the settings of the node in {@code dataDir}. Reads the key. */
-    NodeSettings settings(Path dataDir) {
+    /**
+     * Returns the settings of the node in {@code dataDir}. Reads the key.
+     *
+     * @param requestedVotes of a node that has joined just now and has no roster yet; otherwise 0
+     */
+    NodeSettings settings(Path dataDir, int requestedVotes) {
         return new NodeSettings(
                 config,
                 self,
                 ConfFile.key(conf),
                 Optional.of(dataDir),
                 Optional.of(ConfFileSource.ofMember(directory.confFile())),
-                entry().votes() == 0 ? pendingVotes(dataDir) : 0);
+                entry().votes() == 0 ? Math.max(requestedVotes, pendingVotes(dataDir)) : 0);
     }
 }
