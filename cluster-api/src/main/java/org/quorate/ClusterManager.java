@@ -351,10 +351,10 @@ public interface ClusterManager extends AutoCloseable {
 
         /**
          * Starts the node and returns it in its first membership: this node alone, or this node and others. After a
-         * join, also waits until the node is {@linkplain Readiness ready} and so has the data of the store, up to
-         * {@link JoinRequest#quorumTimeout}. A node that joined by {@link #prepare}, or has lost its replica, waits
-         * up to 30 seconds for the data if it becomes quorate within three. If the time is up, the node is returned
-         * with a warning in the log; {@link ClusterManager#readiness} tells.
+         * join, also waits for quorum and the data of the store, up to {@link JoinRequest#quorumTimeout}, and then
+         * up to five seconds until the node is {@linkplain Readiness ready}. A node that joined by {@link #prepare},
+         * or has lost its replica, waits up to 30 seconds for the data if it becomes quorate within three. If the time
+         * is up, the node is returned with a warning in the log; {@link ClusterManager#readiness} tells.
          *
          * @throws ClusterException if the node cannot start; then it has released all resources
          */

@@ -55,6 +55,9 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     private static final Duration FIRST_DATA = Duration.ofSeconds(30);
 
+    /** Short, because a member gives a new node its votes in a callback, which may be waiting for this start. */
+    private static final Duration FIRST_VOTES = Duration.ofSeconds(5);
+
     private final LocalHost host;
     private final Clock clock;
     private @Nullable Path dataDir;
@@ -292,12 +295,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
                         node.self(),
                         forQuorum.toSeconds(),
                         node.quorum().explanation().text());
-            else if (!node.runtime().awaitFirstReadiness(forData.minusNanos(System.nanoTime() - begin)))
+            else if (!node.runtime().awaitFirstData(forData.minusNanos(System.nanoTime() - begin)))
                 LOG.warn(
                         "node {} may have no data of the store after {} s. {}",
                         node.self(),
                         forData.toSeconds(),
                         node.readiness().message());
+            else if (!node.runtime().awaitFirstReadiness(FIRST_VOTES))
+                LOG.info("node {}: {}", node.self(), node.readiness().message());
         } catch (ClusterException ended) {
             node.close();
             throw ended.getCause() instanceof ClusterException reason ? reason : ended;

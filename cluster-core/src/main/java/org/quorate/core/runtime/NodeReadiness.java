@@ -34,6 +34,8 @@ final class NodeReadiness {
     /** Not completed by a callback, so threads can wait for it. */
     private final CompletableFuture<Void> first = new CompletableFuture<>();
 
+    private final CompletableFuture<Void> firstData = new CompletableFuture<>();
+
     private volatile Readiness present = notReady("the node is starting.");
     private volatile @Nullable Readiness stopped;
 
@@ -71,7 +73,13 @@ final class NodeReadiness {
         return first;
     }
 
+    /** Like {@link #first}, when the store is no obstacle. Unlike the votes, that needs no callback of another node. */
+    CompletableFuture<Void> firstData() {
+        return firstData;
+    }
+
     void stop(ClusterException why) {
+        firstData.completeExceptionally(why);
         stopped = notReady(why.getMessage() + ".");
         first.completeExceptionally(why);
         waiters.stop(why, callbacks::postAlways);
@@ -112,6 +120,7 @@ final class NodeReadiness {
                 each -> group.hasMember(each) || group.config().node(each).isEmpty());
         Readiness now = decide(quorum);
         present = now;
+        if (now.isReady() || store.obstacle().isEmpty()) firstData.complete(null);
         if (!now.isReady()) return;
         first.complete(null);
         waiters.answerAll(callbacks, each -> each.complete(now));

@@ -92,8 +92,17 @@ public final class NodeRuntime implements AutoCloseable {
 
     /** Like {@link Membership#awaitQuorum}, until the node has been ready once. */
     public boolean awaitFirstReadiness(Duration timeout) throws InterruptedException {
+        return await(parts.readiness.first(), timeout);
+    }
+
+    /** The same, until the node has had the data of the store. */
+    public boolean awaitFirstData(Duration timeout) throws InterruptedException {
+        return await(parts.readiness.firstData(), timeout);
+    }
+
+    private static boolean await(CompletableFuture<Void> event, Duration timeout) throws InterruptedException {
         try {
-            parts.readiness.first().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            event.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException late) {
             return false;
