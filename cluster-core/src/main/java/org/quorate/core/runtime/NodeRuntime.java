@@ -95,7 +95,7 @@ public final class NodeRuntime implements AutoCloseable {
         return await(parts.readiness.first(), timeout);
     }
 
-    /** The same, until the node has had the data of the store. */
+    /** Like {@link #awaitFirstReadiness}, but waits only for the data of the store. */
     public boolean awaitFirstData(Duration timeout) throws InterruptedException {
         return await(parts.readiness.firstData(), timeout);
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 
 /**
- * An SQLite file of somebody else, open for reading. Nothing is written to it or beside it, so it can be on a read-only
+ * Another program's SQLite file, open for reading. Nothing is written to it or beside it, so it can be on a read-only
  * medium. Source: "Database File Format" and "Write-Ahead Logging" in SQLite's documentation.
  */
 final class ForeignFile implements AutoCloseable {
