@@ -49,6 +49,7 @@ class CoreArchitectureTest {
             Map.entry(
                     "node",
                     Set.of(
+                            "formation",
                             "join",
                             "reconfig",
                             "lease",
@@ -59,6 +60,7 @@ class CoreArchitectureTest {
                             "pki",
                             "json",
                             "system")),
+            Map.entry("formation", Set.of("join", "reconfig", "runtime", "files", "config", "pki", "json", "system")),
             Map.entry("join", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("reconfig", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("lease", Set.of("store", "runtime", "json", "system")),
@@ -75,12 +77,18 @@ class CoreArchitectureTest {
     private static final String PROBING_NODE = CORE + "runtime.ProbingNode";
 
     private static final String[] PURE = {
-        CORE + "protocol..", CORE + "config..", CORE + "store.replica..", CORE + "store.tree..", CORE + "store.lease.."
+        CORE + "protocol..",
+        CORE + "config..",
+        CORE + "store.replica..",
+        CORE + "store.tree..",
+        CORE + "store.lease..",
+        CORE + "formation.engine.."
     };
 
     /** Packages without circles between files. */
     private static final List<String> WITHOUT_CIRCLES = List.of(
             "node",
+            "formation",
             "runtime",
             "store",
             "lease",

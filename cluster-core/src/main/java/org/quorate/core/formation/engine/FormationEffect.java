@@ -1,0 +1,227 @@
+package org.quorate.core.formation.engine;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.quorate.ClusterException;
+import org.quorate.NodeId;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.wire.Presence;
+
+/**
+ * What the engine of formation asks its host to do, in order. A {@link Task} runs in the background, and must end with
+ * one input: {@link FormationInput.Became}, {@link FormationInput.Done} or {@link FormationInput.Failed}.
+ */
+public sealed interface FormationEffect {
+    void applyTo(Host host);
+
+    /** Answers inquiries with this presence from now on, and sends it in its own. */
+    record Publish(Presence presence) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.publish(presence);
+        }
+    }
+
+    /** Asks the seeds and these addresses once. The host steps {@link FormationInput.RoundEnded}, whatever happens. */
+    record Ask(List<InetSocketAddress> further) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.ask(further);
+        }
+    }
+
+    /** Sets a peer's entry in the address table, also before the node runs. Any other node loses this address. */
+    record SetAddress(NodeId node, InetSocketAddress link) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.setAddress(node, link);
+        }
+    }
+
+    /** Writes the phase durably, before any later effect. */
+    record WritePhase(FormationPhase phase) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.writePhase(phase);
+        }
+    }
+
+    /** Writes the clusters that the replica has given up durably, before any later effect. A discard keeps them. */
+    record WriteAbandoned(List<String> clusters) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.writeAbandoned(clusters);
+        }
+    }
+
+    /** Writes the join addresses of the other members. They are only hints, so a failure does no harm. */
+    record WriteLastAddresses(Map<NodeId, InetSocketAddress> addresses) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.writeLastAddresses(addresses);
+        }
+    }
+
+    /** {@link Task#CREATE}: writes the files of a new cluster on trial, all or nothing, and starts no node. */
+    record Create() implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.create();
+        }
+    }
+
+    /** {@link Task#JOIN}: joins at this address, pinned to the member's key, all or nothing, and starts no node. */
+    record Join(InetSocketAddress address, Presence member) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.join(address, member);
+        }
+    }
+
+    /** {@link Task#FETCH}: gets a newer configuration from one of these members. The node may be running. */
+    record Fetch(List<Answer.Present> members) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.fetch(members);
+        }
+    }
+
+    /** {@link Task#START}: starts the node, without showing it to the application. */
+    record StartNode() implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.startNode();
+        }
+    }
+
+    /**
+     * {@link Task#DISCARD}: stops the node if it runs, empties the address table, moves the files to the backups and
+     * makes a new key.
+     */
+    record Discard(String reason) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.discard(reason);
+        }
+    }
+
+    /** {@link Task#PUT}: puts this node's binding into the store. */
+    record PutBound(NodeId node) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.putBound(node);
+        }
+    }
+
+    /** {@link Task#PUT}: puts the outcome into the store if that has none. It is done, too, if it has one. */
+    record PutOutcome(Outcome outcome) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.putOutcome(outcome);
+        }
+    }
+
+    /**
+     * {@link Task#REMOVE}: removes an absent node, if it still has this key and {@link MembershipRules#keepsFloor}
+     * holds.
+     */
+    record Remove(ListedNode node, int floor, String reason) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.remove(node, floor, reason);
+        }
+    }
+
+    /** {@link Task#LEAVE}: removes this node, if {@link MembershipRules#keepsFloor} holds. */
+    record Leave(int floor) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.leave(floor);
+        }
+    }
+
+    /** Reports why the replica is not in a formed cluster yet. */
+    record Waiting(String message, boolean shouldLog) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.waiting(message, shouldLog);
+        }
+    }
+
+    /** The node runs in a formed cluster, and the application gets it. At most once. */
+    record Formed() implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.formed();
+        }
+    }
+
+    /** Reports how many formed clusters are known, if that has changed. The error is empty unless there are several. */
+    record Clusters(int count, String error) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.clusters(count, error);
+        }
+    }
+
+    /** The last effect, unless it is {@link Closed}: the node was discarded, and ends with this error. */
+    record Stop(ClusterException.Code code, String message) implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.stop(code, message);
+        }
+    }
+
+    /** The last effect after {@link FormationInput.Close}: the host ends all tasks and stops the node. */
+    record Closed() implements FormationEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.closed();
+        }
+    }
+
+    /** One method for each effect. */
+    interface Host {
+        void publish(Presence presence);
+
+        void ask(List<InetSocketAddress> further);
+
+        void setAddress(NodeId node, InetSocketAddress link);
+
+        void writePhase(FormationPhase phase);
+
+        void writeAbandoned(List<String> clusters);
+
+        void writeLastAddresses(Map<NodeId, InetSocketAddress> addresses);
+
+        void create();
+
+        void join(InetSocketAddress address, Presence member);
+
+        void fetch(List<Answer.Present> members);
+
+        void startNode();
+
+        void discard(String reason);
+
+        void putBound(NodeId node);
+
+        void putOutcome(Outcome outcome);
+
+        void remove(ListedNode node, int floor, String reason);
+
+        void leave(int floor);
+
+        void waiting(String message, boolean shouldLog);
+
+        void formed();
+
+        void clusters(int count, String error);
+
+        void stop(ClusterException.Code code, String message);
+
+        void closed();
+    }
+}

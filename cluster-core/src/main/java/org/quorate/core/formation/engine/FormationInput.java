@@ -1,0 +1,63 @@
+package org.quorate.core.formation.engine;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.quorate.NodeId;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.Presence;
+
+/** An event that the engine of formation handles. */
+public sealed interface FormationInput {
+    /** The first input: what is on the disk. */
+    record Start(
+            Identity identity,
+            List<ListedNode> roster,
+            List<String> abandoned,
+            Map<NodeId, InetSocketAddress> lastAddresses)
+            implements FormationInput {}
+
+    /** One answer of the round that is under way. Optional: it lets a node start before the round has ended. */
+    record Answered(Answer answer) implements FormationInput {}
+
+    /** The end of {@link FormationEffect.Ask}. */
+    record RoundEnded(Round round) implements FormationInput {}
+
+    /** A replica has asked this one, and has proved its key. */
+    record Asked(Presence presence) implements FormationInput {}
+
+    /** The configuration on the disk lists these nodes now. */
+    record Listed(List<ListedNode> roster) implements FormationInput {}
+
+    /** The state of the node. It counts from the effect that starts the node to the one that discards it. */
+    record Observed(NodeState state) implements FormationInput {}
+
+    /** The successful end of a creation, a join or a discard: what is on the disk now. */
+    record Became(Identity identity, List<ListedNode> roster) implements FormationInput {}
+
+    /** The successful end of any other task. */
+    record Done(Task task) implements FormationInput {}
+
+    /** A task has failed, or its result is not known. It is tried again later, if it is still needed. */
+    record Failed(Task task, Refusal refusal, String message) implements FormationInput {
+        public Failed(Task task, String message) {
+            this(task, Refusal.OTHER, message);
+        }
+    }
+
+    /** Why a join has failed. */
+    enum Refusal {
+        /** The cluster is on trial, and has no place for this replica. */
+        FULL,
+        /** A node of this name is online. */
+        NAME_ONLINE,
+        OTHER
+    }
+
+    /** The cluster has removed or replaced this node. */
+    record Removed() implements FormationInput {}
+
+    /** The application closes the replica. */
+    record Close() implements FormationInput {}
+}

@@ -1,0 +1,45 @@
+package org.quorate.core.formation.engine;
+
+import java.util.List;
+import java.util.Set;
+import org.quorate.NodeId;
+import org.quorate.StoreReplica;
+
+/**
+ * The running node at one moment.
+ *
+ * @param view the members of its ring, including itself
+ * @param replicas as in the status of its store
+ * @param isWritable whether its store is writable
+ * @param isReady whether it is also quorate, has its votes and is a current voter
+ * @param bound the nodes that have put their binding into the store; not used once the node is formed
+ * @param outcome the outcome in the store; not used once the node is formed
+ */
+public record NodeState(
+        Set<NodeId> view,
+        List<StoreReplica> replicas,
+        boolean isWritable,
+        boolean isReady,
+        Set<NodeId> bound,
+        Outcome outcome) {
+    /** A node that does not run. */
+    public static final NodeState STOPPED = new NodeState(Set.of(), List.of(), false, false, Set.of(), Outcome.OPEN);
+
+    public NodeState {
+        view = Set.copyOf(view);
+        replicas = List.copyOf(replicas);
+        bound = Set.copyOf(bound);
+    }
+
+    /** Returns the nodes that have a voter of the store, connected or not. */
+    List<NodeId> voters() {
+        return replicas.stream()
+                .filter(StoreReplica::isVoter)
+                .map(StoreReplica::node)
+                .toList();
+    }
+
+    boolean isCurrentVoter(NodeId node) {
+        return view.contains(node) && replicas.contains(new StoreReplica(node, true, StoreReplica.State.CURRENT));
+    }
+}

@@ -1,0 +1,28 @@
+package org.quorate.core.formation.engine;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
+/**
+ * What does not change while a replica runs.
+ *
+ * @param name its node name
+ * @param size how many replicas found a cluster
+ * @param isDisposable whether its directory ends with it
+ * @param isJoinOnly whether it never founds a cluster
+ * @param removeAfter how long a node may be absent while the store is writable
+ * @param takeover how long a lease of a former cluster can last; used by disposable replicas with a size above 1
+ * @param join the numeric address of its join port
+ * @param link the numeric address of its UDP port
+ * @param directory its data directory, for messages
+ */
+public record ReplicaSettings(
+        String name,
+        int size,
+        boolean isDisposable,
+        boolean isJoinOnly,
+        Duration removeAfter,
+        Duration takeover,
+        InetSocketAddress join,
+        InetSocketAddress link,
+        String directory) {}

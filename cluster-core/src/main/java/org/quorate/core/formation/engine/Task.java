@@ -1,0 +1,13 @@
+package org.quorate.core.formation.engine;
+
+/** An effect that takes time and reports its end. At most one of each kind is under way. */
+public enum Task {
+    CREATE,
+    JOIN,
+    FETCH,
+    START,
+    DISCARD,
+    PUT,
+    REMOVE,
+    LEAVE
+}
