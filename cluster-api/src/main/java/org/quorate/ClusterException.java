@@ -94,7 +94,7 @@ public class ClusterException extends RuntimeException {
         ADDRESS_NOT_LOCAL(false),
         /** Another process uses the port. */
         PORT_BUSY(true),
-        /** The key file is missing, unreadable or has an invalid size. */
+        /** The key file or the secret file is missing, unreadable or invalid. */
         KEY_UNUSABLE(false),
         /** A transport, quorum provider or compression library is missing, or there are several of the same name. */
         PROVIDER_MISSING(false),
@@ -151,7 +151,12 @@ public class ClusterException extends RuntimeException {
         /** The timeout expired. */
         TIMEOUT(true),
         /** The node was closed, or has stopped. */
-        CLOSED(false);
+        CLOSED(false),
+        /**
+         * A majority of the {@linkplain Formation#disposable disposable} replicas is gone, and the store with them. The
+         * node has stopped. Its next start forms or joins a new cluster.
+         */
+        CLUSTER_LOST(true);
 
         private final boolean retryable;
 

@@ -203,12 +203,16 @@ public interface ClusterManager extends AutoCloseable {
      * {@link LockOptions#stopTime(Duration)} that a holder of a lock has declared. The node stays on the node list and
      * continues when it is started again. In a callback, begins to stop and returns. Interruption does not abort this
      * method. Idempotent; never throws.
+     *
+     * <p>With a {@link Formation}, a disposable node or one beyond the cluster's size first tries to leave the cluster,
+     * for up to 20 seconds.
      */
     @Override
     void close();
 
     /**
-     * Builds and starts nodes. Requires {@link #dataDir} or {@link #config}. Not thread-safe.
+     * Builds and starts nodes. Requires {@link #dataDir}, {@link #config} or a disposable {@link #formation}. Not
+     * thread-safe.
      *
      * <p>A node with a data directory keeps its cluster's configuration there. The cluster can change at run time:
      * nodes join and leave, links and keys are replaced. A node with a {@link #config} has a fixed node list instead,
@@ -283,6 +287,22 @@ public interface ClusterManager extends AutoCloseable {
          * first, and probe each link in both directions. Source: pvecm add.
          */
         Builder joinIfAbsent(JoinRequest request);
+
+        /**
+         * Forms a cluster with identical replicas, or joins the one that they have formed. {@link #start} returns when
+         * this node is a member; with its former data directory, it needs no other node for that. A data directory that
+         * was set up in another way is refused. Excludes {@link #createIfAbsent}, {@link #joinIfAbsent} and {@link
+         * #config}.
+         *
+         * <p>The node's name is the host name, and its address that of the host name at each start. {@link #nodeName},
+         * {@link #link} for link 0 and {@link #joinAddress} override them. {@link ClusterManager#close} may take 20
+         * seconds longer, because a node beyond the cluster's size leaves the cluster first.
+         *
+         * @throws IllegalArgumentException if the size, the secret or the seeds are missing
+         */
+        default Builder formation(Formation formation) {
+            throw new UnsupportedOperationException("formation");
+        }
 
         /**
          * Uses a fixed node list, and its key; the key is ignored if the configuration turns crypto off. {@link

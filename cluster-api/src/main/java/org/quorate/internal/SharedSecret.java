@@ -1,0 +1,111 @@
+package org.quorate.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+
+/** The secret of identical replicas, in memory or in a file. No message contains a part of it. */
+@FunctionalInterface
+public interface SharedSecret {
+    int MIN_CHARS = 32;
+    int MAX_CHARS = 1024;
+
+    /** Returns a copy of the secret. */
+    char[] read(Consumer<String> warnings);
+
+    /** Keeps a trimmed copy of {@code text}, or throws an {@link IllegalArgumentException}. */
+    static SharedSecret of(char[] text) {
+        char[] secret = checked(CharBuffer.wrap(text), "the secret");
+        return warnings -> secret.clone();
+    }
+
+    /** Reads {@code file} each time, or throws a {@link ClusterException}. */
+    static SharedSecret in(Path file) {
+        return warnings -> {
+            String name = "the secret in " + file;
+            try {
+                char[] secret = read(file, name);
+                PosixFileAttributeView modes = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+                if (modes != null && modes.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ))
+                    warnings.accept("all users of this host can read " + name
+                            + "; restrict the file with chmod 600, or with defaultMode: 0440 in Kubernetes");
+                return secret;
+            } catch (IllegalArgumentException weak) {
+                throw new ClusterException(Code.KEY_UNUSABLE, String.valueOf(weak.getMessage()));
+            } catch (NoSuchFileException missing) {
+                throw new ClusterException(Code.KEY_UNUSABLE, "the secret file " + file + " does not exist" + remedy());
+            } catch (AccessDeniedException denied) {
+                throw new ClusterException(
+                        Code.KEY_UNUSABLE, "this user may not read " + name + "; check the file's owner and mode");
+            } catch (IOException failure) {
+                throw new ClusterException(
+                        Code.KEY_UNUSABLE, "cannot read " + name + ": " + failure.getMessage(), failure);
+            }
+        };
+    }
+
+    private static char[] read(Path file, String name) throws IOException {
+        // a pipe could block forever, and would be empty at the next start
+        if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile())
+            throw new IllegalArgumentException(file + " is not a regular file; give the file that contains the secret");
+        byte[] bytes = new byte[4 * MAX_CHARS];
+        CharBuffer text = CharBuffer.allocate(bytes.length);
+        try (InputStream in = Files.newInputStream(file)) {
+            int length = in.readNBytes(bytes, 0, bytes.length);
+            if (length == bytes.length)
+                throw new IllegalArgumentException(file + " is too long for a secret; check the path");
+            boolean isUtf16 = (bytes[0] & 0xFE) == 0xFE; // a byte order mark, as PowerShell writes it
+            if ((isUtf16 ? UTF_16 : UTF_8)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes, 0, length), text, true)
+                    .isError()) throw new IllegalArgumentException(name + " is not text" + remedy());
+            return checked(text.flip(), name);
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+            Arrays.fill(text.array(), '\0');
+        }
+    }
+
+    private static char[] checked(CharBuffer text, String name) {
+        while (text.hasRemaining() && isBlank(text.charAt(0))) text.get();
+        while (text.hasRemaining() && isBlank(text.get(text.limit() - 1))) text.limit(text.limit() - 1);
+        int length = text.length();
+        if (length < MIN_CHARS || length > MAX_CHARS)
+            throw new IllegalArgumentException(name + " has " + length + " characters, but needs " + MIN_CHARS + " to "
+                    + MAX_CHARS + " random ones" + remedy());
+        if (text.chars().anyMatch(each -> Character.isISOControl(each) && !Character.isWhitespace(each)))
+            throw new IllegalArgumentException(name + " is not text" + remedy());
+        boolean repeats = IntStream.rangeClosed(1, 9)
+                .anyMatch(period ->
+                        IntStream.range(period, length).allMatch(at -> text.charAt(at) == text.charAt(at - period)));
+        if (repeats || text.chars().distinct().count() < 5)
+            throw new IllegalArgumentException(name + " is not random: it repeats a few characters" + remedy());
+        char[] secret = new char[length];
+        text.get(secret);
+        return secret;
+    }
+
+    private static boolean isBlank(char each) {
+        return Character.isWhitespace(each) || each == '\uFEFF';
+    }
+
+    private static String remedy() {
+        return "; make one with `openssl rand -hex 32`, and give the same to all replicas";
+    }
+}
