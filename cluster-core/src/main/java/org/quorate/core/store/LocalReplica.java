@@ -194,11 +194,12 @@ final class LocalReplica {
         return running != null && running.engine.canFound();
     }
 
-    /** Whether the other voters could not replace the data of this replica, or not go on without it. */
+    /** Whether the other voters could not replace the data of this replica, or not go on without it once it votes. */
     boolean isIndispensable() {
-        if (!isServing()) return false;
-        List<StoreReplica> voters =
-                status().replicas().stream().filter(StoreReplica::isVoter).toList();
+        if (running == null || !running.engine.isFollowing()) return false;
+        List<StoreReplica> voters = status().replicas().stream()
+                .filter(each -> each.isVoter() || (each.node().equals(self) && each.state() != StoreReplica.State.AWAY))
+                .toList();
         long others = voters.stream()
                 .filter(each -> each.state() == StoreReplica.State.CURRENT
                         && !each.node().equals(self))

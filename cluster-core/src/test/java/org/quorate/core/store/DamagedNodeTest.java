@@ -81,7 +81,13 @@ class DamagedNodeTest {
 
             assertThatThrownBy(() -> replaced.admin().continueAlone().join()).hasMessageContaining("no replica");
             cluster.node(2).store().admin().continueAlone().join();
-            replaced.admin().reset().join();
+            await().pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(2))
+                    .until(() -> replaced.status().join().isWritable());
+
+            // it follows by itself, and is a voter now or in a moment
+            assertThatThrownBy(() -> replaced.admin().reset().join())
+                    .hasMessageContaining("needs the data of this one");
 
             assertThat(replaced.latest().join().get("limit")).isPresent();
         }

@@ -182,6 +182,11 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         replica.reads.reached(ticket);
     }
 
+    /** Whether this replica follows the present epoch. It is a voter then, or can become one at any moment. */
+    public boolean isFollowing() {
+        return session != null && session.isFollowing();
+    }
+
     /**
      * Whether {@link ReplicaInput.Found} is possible now: all members of the group have reported, and no epoch started.
      */

@@ -79,6 +79,11 @@ final class ViewSession {
         return catchUp == null && agreement.committed() > 0 && problem.isEmpty();
     }
 
+    /** Whether this replica has the log of the epoch, so that the others can make it a voter at any moment. */
+    boolean isFollowing() {
+        return catchUp == null && problem.isEmpty();
+    }
+
     String problem() {
         return problem;
     }
