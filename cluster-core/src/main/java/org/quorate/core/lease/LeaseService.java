@@ -86,7 +86,8 @@ public final class LeaseService implements NodeService, LockService {
         acquisitions = new Acquisitions(leases, workers, queries, runtime::inCallback);
         threadLocks = new ThreadLocks(leases, acquisitions::warnIfHeldByCaller, runtime::inCallback);
         notes = new ServiceNotes(runtime.membership(), self, store.forCluster(), driver.loop());
-        services = new ServiceControl(self, runtime.membership(), store, queries, workers, notes);
+        services =
+                new ServiceControl(self, runtime.membership(), store, queries, workers, notes, settings.isDisposable());
         driver.connect(this::perform);
     }
 

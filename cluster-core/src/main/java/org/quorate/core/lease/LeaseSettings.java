@@ -3,6 +3,7 @@ package org.quorate.core.lease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.ClusterException;
 import org.quorate.core.system.WatchdogDevice;
 import org.quorate.internal.Durations;
 
@@ -11,20 +12,37 @@ import org.quorate.internal.Durations;
  *
  * @param leaseTime empty to derive it from the token timeout
  * @param watchdog empty for the host's default
+ * @param isDisposable whether another cluster may replace this one after the usual takeover time, so that no lease may
+ *     last longer
  */
-public record LeaseSettings(Optional<Duration> leaseTime, Optional<WatchdogDevice> watchdog) {
+public record LeaseSettings(Optional<Duration> leaseTime, Optional<WatchdogDevice> watchdog, boolean isDisposable) {
     /** Nothing is set. */
-    public static final LeaseSettings DEFAULT = new LeaseSettings(Optional.empty(), Optional.empty());
+    public static final LeaseSettings DEFAULT = new LeaseSettings(Optional.empty(), Optional.empty(), false);
 
     /** Returns a copy with this lease time. */
     public LeaseSettings withLeaseTime(Duration time) {
-        return new LeaseSettings(Optional.of(checked("the lease time", time)), watchdog);
+        return new LeaseSettings(Optional.of(checked("the lease time", time)), watchdog, isDisposable);
     }
 
     /** Returns a copy with this watchdog. */
     public LeaseSettings withWatchdog(Path device, Duration timeout) {
         return new LeaseSettings(
-                leaseTime, Optional.of(new WatchdogDevice(device, checked("the watchdog's timeout", timeout))));
+                leaseTime,
+                Optional.of(new WatchdogDevice(device, checked("the watchdog's timeout", timeout))),
+                isDisposable);
+    }
+
+    /** Returns a copy for a disposable replica. */
+    public LeaseSettings disposable() {
+        return new LeaseSettings(leaseTime, watchdog, true);
+    }
+
+    /** Returns the error of a disposable replica for {@code what}, which makes leases longer. */
+    static ClusterException tooLong(String what) {
+        return new ClusterException(
+                ClusterException.Code.REFUSED,
+                what + " makes leases longer, so they could overlap those of the cluster that disposable replicas"
+                        + " form after a loss; set a longer leaseTime on all replicas, or give them volumes");
     }
 
     static Duration checked(String what, Duration time) {

@@ -45,6 +45,7 @@ final class LocalLeases implements LocalLease.Owner {
 
     private final NodeId self;
     private final Optional<Duration> leaseTime;
+    private final boolean isDisposable;
     private final LeaseDriver driver;
     private final ClusterStore store;
     private final Workers workers;
@@ -66,6 +67,7 @@ final class LocalLeases implements LocalLease.Owner {
     LocalLeases(NodeId self, StoreService store, LeaseSettings settings, Workers workers, Queries queries) {
         this.self = self;
         this.leaseTime = settings.leaseTime();
+        this.isDisposable = settings.isDisposable();
         this.driver = store.leases();
         this.store = store.forApplication();
         this.flight = store.flight();
@@ -88,6 +90,10 @@ final class LocalLeases implements LocalLease.Owner {
                                     Code.QUEUE_FULL,
                                     "this node already has " + LeaseTable.MAX_CLAIMS
                                             + " requests for locks; close some of them"));
+            return lease;
+        }
+        if (isDisposable && options.lastResort() == LockOptions.LastResort.WATCHDOG) {
+            lease.granted.completeExceptionally(LeaseSettings.tooLong("the last resort WATCHDOG"));
             return lease;
         }
         requests.put(number, lease);

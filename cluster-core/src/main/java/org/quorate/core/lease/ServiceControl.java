@@ -21,7 +21,13 @@ import org.quorate.internal.StorePath;
 
 /** Implements {@link ServiceAdmin}: each operation is one command of the log. */
 record ServiceControl(
-        NodeId self, Membership membership, StoreService store, Queries queries, Workers workers, ServiceNotes notes)
+        NodeId self,
+        Membership membership,
+        StoreService store,
+        Queries queries,
+        Workers workers,
+        ServiceNotes notes,
+        boolean isDisposable)
         implements ServiceAdmin {
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -93,6 +99,7 @@ record ServiceControl(
     @Override
     public CompletableFuture<Void> freeze(Duration time) {
         long nanos = LeaseSettings.checked("the freeze", time).toNanos();
+        if (isDisposable) return CompletableFuture.failedFuture(LeaseSettings.tooLong("a freeze"));
         return workers.publish(queries.read(engine -> engine.report().longestLeaseNanos())
                 .thenCompose(longest -> longest < nanos ? freezeFor(nanos) : freezeFromAbove(longest + 1, nanos))
                 .thenAccept(isInForce -> {
