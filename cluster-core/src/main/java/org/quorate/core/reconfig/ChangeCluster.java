@@ -25,6 +25,11 @@ public interface ChangeCluster extends AutoCloseable {
      */
     void begin(RequestHandler member, Runnable changed);
 
+    /** Returns the further conditions that this cluster has for changes. */
+    default ChangeRules rules() {
+        return ChangeRules.NONE;
+    }
+
     /** Returns the id of this node. */
     int self();
 

@@ -39,6 +39,8 @@ final class ChangePlan {
         UNDO,
         /** The removed node leaves on its own request. */
         LEAVE,
+        /** The removed node has been absent for too long. */
+        ABSENCE,
         /** Registers the certificate of the new node. */
         ADMIT,
         /** The node is in the ring for the first time, and has its votes already. */

@@ -327,6 +327,11 @@ public final class ChangeService implements AutoCloseable {
         });
     }
 
+    /** Removes a node that is not in the ring, as far as the {@link ChangeRules} allow it. */
+    public CompletableFuture<ChangeReport> removeAbsent(int node, ChangeOptions options) {
+        return make(ChangeIntent.remove(node, Purpose.ABSENCE), options);
+    }
+
     /** Finds the only node that has this address on a link, as it is written there or in another notation. */
     private Optional<NodeConfig> findByAddress(ClusterConfig config, String address) {
         Optional<InetAddress> number = numeric(address);

@@ -29,13 +29,16 @@ import org.quorate.Replies;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
+import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Planned;
+import org.quorate.core.reconfig.ChangePlan.Purpose;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,6 +186,8 @@ final class ConfigChange {
         StoredConfig stored = files.read();
         names.add(stored.settings());
         checkVersion(stored.version());
+        Optional<Problem> forbidden = objection(stored);
+        if (forbidden.isPresent()) throw ChangeErrors.of(List.of(forbidden.get()), "");
         Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(intent, present);
         warnings.addAll(planned.warnings());
         List<Problem> problems = new ArrayList<>(planned.problems());
@@ -200,6 +205,25 @@ final class ConfigChange {
         }
         settle(planned);
         return report(stored, planned, List.of());
+    }
+
+    private Optional<Problem> objection(StoredConfig stored) {
+        ChangeRules rules = cluster.rules();
+        if (intent.purpose() == Purpose.ABSENCE
+                && cluster.online().contains(intent.node().orElseThrow()))
+            return Optional.of(problem(Problem.Code.NODE_ONLINE, "the node is back; nothing has changed"));
+        return switch (intent.purpose()) {
+            case CHANGE -> intent.edit().flatMap(rules::ofEdit);
+            case ADMIT ->
+                rules.ofAdmission(
+                        stored,
+                        ((ConfEdit.AddNode) intent.edit().orElseThrow())
+                                .request()
+                                .name(),
+                        Roster.Entry.of("", intent.certificate()).key());
+            case LEAVE, ABSENCE -> rules.ofDeparture(stored, intent.node().orElseThrow());
+            case UNDO, ARRIVAL, WITHDRAW -> Optional.empty();
+        };
     }
 
     private void checkVersion(long version) {
