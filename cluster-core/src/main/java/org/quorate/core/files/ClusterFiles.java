@@ -7,6 +7,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.Set;
 import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.config.FormationPhase;
 
 /**
  * Writes the files that make a directory a node of a cluster: {@code corosync.conf}, keys and certificates. Nothing else writes them. After a
@@ -63,6 +64,11 @@ public final class ClusterFiles {
     /** Writes the certificate of the node as PEM. */
     public void writeCertificate(byte[] certificate) throws IOException {
         replace(NodeFiles.NODE_CERTIFICATE, certificate, NodeFiles.PUBLIC);
+    }
+
+    /** Writes how far the cluster is formed. */
+    public void writePhase(FormationPhase phase) throws IOException {
+        replace(NodeFiles.PHASE, PhaseFile.text(phase), NodeFiles.PUBLIC);
     }
 
     private void secret(String name, byte[] content) throws IOException {

@@ -60,6 +60,17 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
+    /** Locks {@code inner} in place of {@code dataDir}, which an error names. */
+    static DirectoryLock take(Path inner, Path dataDir) throws IOException {
+        try {
+            return take(inner);
+        } catch (ClusterException refused) {
+            String message = String.valueOf(refused.getMessage());
+            throw new ClusterException(
+                    refused.code(), message.replace(inner + " is in use", dataDir + " is in use"), refused);
+        }
+    }
+
     /** Returns null where a directory cannot be opened or locked. */
     private static @Nullable FileChannel guard(Path directory) throws IOException {
         FileChannel guard = null;

@@ -57,6 +57,12 @@ public final class NodeFiles {
     public static final String JOIN_TOKENS = "join.tokens";
     /** The key of a joining node, kept after failed attempts. */
     public static final String JOIN_KEY = "join.key";
+    /** The phase of a node of a cluster made by formation. */
+    public static final String PHASE = "formation.json";
+    /** The directory of what a replica keeps beyond its clusters. */
+    static final String REPLICA = "replica";
+
+    static final String MEMORY = REPLICA + "/memory.json";
     /** The directory of backups. */
     public static final String BACKUP = "backup";
 
@@ -83,7 +89,8 @@ public final class NodeFiles {
      */
     public static Fate fateOf(String name) {
         String file = name.substring(name.lastIndexOf('/') + 1);
-        if (name.startsWith(BACKUP + "/") || name.startsWith(".sock/")) return Fate.KEPT;
+        if (name.startsWith(BACKUP + "/") || name.startsWith(".sock/") || name.startsWith(REPLICA + "/"))
+            return Fate.KEPT;
         if (DurableFiles.isTemporary(file)) return Fate.DELETED;
         if (name.startsWith("ringid_")
                 || name.startsWith("quorum/")
@@ -91,7 +98,8 @@ public final class NodeFiles {
                 || name.equals("store.mark")
                 || name.startsWith("store.db")) return Fate.BACKED_UP;
         return switch (name) {
-            case CONF, KEY, CA_CERTIFICATE, CA_KEY, NODE_CERTIFICATE, NODE_KEY, ROSTER, JOIN_MEMBERS -> Fate.BACKED_UP;
+            case CONF, KEY, CA_CERTIFICATE, CA_KEY, NODE_CERTIFICATE, NODE_KEY, ROSTER, JOIN_MEMBERS, PHASE ->
+                Fate.BACKED_UP;
             case JOIN_PASSWORD, JOIN_TOKENS, JOIN_KEY -> Fate.DELETED;
             case PENDING, JOIN_PENDING, "node.lock", "node.probe", "agent.sock" -> Fate.KEPT;
             default -> Fate.UNKNOWN;

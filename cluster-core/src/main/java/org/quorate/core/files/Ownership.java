@@ -75,6 +75,12 @@ public final class Ownership {
                                     : "choose a new directory in it, such as " + directory.resolve("node")));
     }
 
+    /** Returns whether {@code file} belongs to the user of this process, as far as the system tells. */
+    static boolean isOwn(Path file) {
+        Found found = inspect(file);
+        return found != null && found.isOwn();
+    }
+
     /** The owner and mode of a file; {@code uid} belongs to the owner, {@code self} to this process. */
     private record Found(int uid, String owner, String group, Set<PosixFilePermission> mode, OptionalInt self) {
         boolean isOwn() {

@@ -118,6 +118,7 @@ final class JoinJournal {
                 given.authorityKey().copy(), given.authority().getBytes(StandardCharsets.UTF_8));
         clusterFiles.writeNodeKey(Pem.of(key));
         clusterFiles.writeCertificate(given.certificate().getBytes(StandardCharsets.UTF_8));
+        if (given.phase().isPresent()) clusterFiles.writePhase(given.phase().get());
         clusterFiles.writeConf(conf);
         write(record);
         files.rename(directory.resolve(NodeFiles.JOIN_PENDING), NodeFiles.JOIN_MEMBERS);

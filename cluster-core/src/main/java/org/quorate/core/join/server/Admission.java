@@ -2,8 +2,10 @@ package org.quorate.core.join.server;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.ClusterException;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.wire.Applicant;
@@ -56,8 +58,13 @@ public interface Admission {
          * The node is a member.
          *
          * @param warnings messages for the new node's operator
+         * @param phase of a cluster made by formation, at the admission or later
          */
-        record Admitted(List<String> warnings) implements Outcome {
+        record Admitted(List<String> warnings, Optional<FormationPhase> phase) implements Outcome {
+            public Admitted(List<String> warnings) {
+                this(warnings, Optional.empty());
+            }
+
             public Admitted {
                 warnings = List.copyOf(warnings);
             }

@@ -273,7 +273,8 @@ final class JoinSession {
                     signing,
                     Pem.string(result.certificate()),
                     Members.of(current.config(), context.node()),
-                    admitted.warnings()));
+                    admitted.warnings(),
+                    admitted.phase()));
         } finally {
             Arrays.fill(authorityKey, (byte) 0);
         }

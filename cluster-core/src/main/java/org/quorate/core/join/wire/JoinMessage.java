@@ -2,6 +2,7 @@ package org.quorate.core.join.wire;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
 
 /**
@@ -128,6 +129,7 @@ public sealed interface JoinMessage {
      * @param certificate the new node's certificate in PEM
      * @param members members that can be asked for the current configuration later
      * @param warnings messages for the operator
+     * @param phase in which the node begins; empty unless the cluster was made by formation
      */
     record Admitted(
             String conf,
@@ -136,7 +138,8 @@ public sealed interface JoinMessage {
             Secret authorityKey,
             String certificate,
             List<MemberAddress> members,
-            List<String> warnings)
+            List<String> warnings,
+            Optional<FormationPhase> phase)
             implements JoinMessage {
         /** The maximum number of members listed. */
         public static final int MAX_MEMBERS = 16;
@@ -144,6 +147,17 @@ public sealed interface JoinMessage {
         public Admitted {
             members = List.copyOf(members);
             warnings = List.copyOf(warnings);
+        }
+
+        public Admitted(
+                String conf,
+                Secret key,
+                String authority,
+                Secret authorityKey,
+                String certificate,
+                List<MemberAddress> members,
+                List<String> warnings) {
+            this(conf, key, authority, authorityKey, certificate, members, warnings, Optional.empty());
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkConfig;
 import org.quorate.core.config.CandidateNode;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -147,7 +148,8 @@ public final class JoinMessageCodec {
                     .withObjects(
                             "unusable",
                             m.unusable().stream().map(JoinMessageCodec::report).toList());
-        if (message instanceof JoinMessage.Admitted m)
+        if (message instanceof JoinMessage.Admitted m) {
+            m.phase().ifPresent(phase -> out.with("formed", phase == FormationPhase.FORMED));
             return members(out.with("is", "admitted"), m.members())
                     .with("conf", m.conf())
                     .with("key", base64(m.key()))
@@ -155,6 +157,7 @@ public final class JoinMessageCodec {
                     .with("authorityKey", base64(m.authorityKey()))
                     .with("certificate", m.certificate())
                     .withStrings("warnings", m.warnings());
+        }
         if (message instanceof JoinMessage.Current m)
             return members(out.with("is", "current"), m.members())
                     .with("conf", m.conf())
@@ -325,7 +328,10 @@ public final class JoinMessageCodec {
                 members(in),
                 in.strings("warnings", MAX_WARNINGS, JoinMessage.MAX_MESSAGE_CHARS).stream()
                         .map(JoinMessageCodec::readable)
-                        .toList());
+                        .toList(),
+                in.has("formed")
+                        ? Optional.of(in.isTrue("formed") ? FormationPhase.FORMED : FormationPhase.TRIAL)
+                        : Optional.empty());
     }
 
     private static StrictJson members(StrictJson out, List<MemberAddress> members) {

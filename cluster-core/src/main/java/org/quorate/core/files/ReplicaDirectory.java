@@ -1,0 +1,171 @@
+package org.quorate.core.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.files.NodeFiles.Fate;
+import org.quorate.core.pki.Fingerprint;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The data directory of a replica, from its start to its end. Keeps other replicas out, also while no node runs in it.
+ * Every method blocks. Used by one thread at a time.
+ */
+public final class ReplicaDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
+
+    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> OWNER_READS_AND_WRITES = PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> OWNER_WRITES = PosixFilePermissions.fromString("rwxr-xr-x");
+
+    private final Path directory;
+    private final Disk disk;
+    private final Clock clock;
+    private final DirectoryLock lock;
+
+    private ReplicaDirectory(Path directory, Disk disk, Clock clock, DirectoryLock lock) {
+        this.directory = directory;
+        this.disk = disk;
+        this.clock = clock;
+        this.lock = lock;
+    }
+
+    /**
+     * Creates the directory if it is missing, and locks it.
+     *
+     * @throws ClusterException if it is in use, or belongs to a node that was started in another way
+     */
+    public static ReplicaDirectory open(Path directory, Disk disk, Clock clock) throws IOException {
+        boolean isKnown = NodeFiles.isThere(directory, NodeFiles.REPLICA);
+        boolean hasPhase = NodeFiles.isThere(directory, NodeFiles.PHASE);
+        if (!hasPhase && NodeDirectory.at(directory).isInCluster()) throw otherMode(directory, "corosync.conf");
+        List<String> present = new ClusterBackup(directory, disk).present();
+        if (!isKnown && !hasPhase && !present.isEmpty()) throw otherMode(directory, present.get(0));
+        if (isKnown || hasPhase) restoreModes(directory);
+        Ownership.checkDirectory(directory);
+        Path own = directory.resolve(NodeFiles.REPLICA);
+        new DurableFiles(disk).createDirectories(own);
+        return new ReplicaDirectory(directory, disk, clock, DirectoryLock.take(own.toRealPath(), directory));
+    }
+
+    private static ClusterException otherMode(Path directory, String evidence) {
+        return new ClusterException(
+                Code.DATA_DIR_UNUSABLE,
+                "the data directory " + directory + " belongs to a node that was not started by formation (it has "
+                        + evidence + " but no " + NodeFiles.PHASE + "); start it as before, or choose an empty"
+                        + " directory");
+    }
+
+    /** Throws a {@link ClusterException} if the node in {@code directory} can only be started by formation. */
+    public static void checkIsNone(Path directory) {
+        if (NodeFiles.isThere(directory, NodeFiles.PHASE))
+            throw new ClusterException(
+                    Code.DATA_DIR_UNUSABLE,
+                    "the data directory " + directory + " belongs to a cluster made by formation (it has "
+                            + NodeFiles.PHASE + "); start it with formation or 'quorate agent --form', or choose"
+                            + " another directory");
+    }
+
+    /** Kubernetes opens all files of a volume to the group {@code fsGroup} each time it mounts the volume. */
+    private static void restoreModes(Path directory) throws IOException {
+        if (!HostDisk.hasModes(directory)) return;
+        List<String> changed = new ArrayList<>();
+        if (limit(directory.toRealPath(), OWNER_WRITES)) changed.add(".");
+        List<String> names = new ArrayList<>(NodeFiles.INNER);
+        names.addAll(List.of(NodeFiles.BACKUP, NodeFiles.REPLICA, ".sock", "jobs"));
+        for (String name : names) if (limit(directory.resolve(name), OWNER)) changed.add(name);
+        for (Fate fate : List.of(Fate.BACKED_UP, Fate.DELETED))
+            for (String name : NodeFiles.present(directory, fate))
+                if (limit(directory.resolve(name), modeOf(name))) changed.add(name);
+        if (!changed.isEmpty())
+            LOG.info("{}: closed {} files and directories to other users again", directory, changed.size());
+    }
+
+    private static Set<PosixFilePermission> modeOf(String name) {
+        if (NodeFiles.SECRETS.contains(name)) return NodeFiles.SECRET;
+        return name.startsWith("store.") ? OWNER_READS_AND_WRITES : NodeFiles.PUBLIC;
+    }
+
+    /** Removes all permissions but {@code most} from a file of this user. Returns whether there were any. */
+    private static boolean limit(Path file, Set<PosixFilePermission> most) throws IOException {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS) || Files.isSymbolicLink(file)) return false;
+        Set<PosixFilePermission> mode = EnumSet.noneOf(PosixFilePermission.class);
+        mode.addAll(Files.getPosixFilePermissions(file));
+        if (!mode.retainAll(most) || !Ownership.isOwn(file)) return false;
+        Files.setPosixFilePermissions(file, mode);
+        return true;
+    }
+
+    /** Returns the path of the directory. */
+    public Path path() {
+        return directory;
+    }
+
+    /** Returns what the replica remembers; empty at its first start. */
+    public Optional<ReplicaMemory> memory() {
+        return ReplicaMemory.read(directory);
+    }
+
+    public void remember(ReplicaMemory memory) throws IOException {
+        memory.write(directory, disk);
+    }
+
+    /** Returns the phase; {@code EMPTY} unless a creation or a join is complete. */
+    public FormationPhase phase() {
+        NodeDirectory node = NodeDirectory.at(directory);
+        if (!node.isInCluster() || node.isJoinPending()) return FormationPhase.EMPTY;
+        return PhaseFile.read(directory).orElseThrow(() -> otherMode(directory, "corosync.conf"));
+    }
+
+    public void write(FormationPhase phase) throws IOException {
+        new ClusterFiles(directory, disk).writePhase(phase);
+    }
+
+    /** Returns the id of the replica's cluster; empty if it has none. */
+    public String cluster() {
+        return phase() == FormationPhase.EMPTY
+                ? ""
+                : Fingerprint.of(NodeDirectory.at(directory).authority());
+    }
+
+    /**
+     * Moves what a crash has left of a creation or of giving up to a backup. No node may run, and no join may be
+     * pending.
+     */
+    public void recover() throws IOException {
+        boolean isOver = phase() == FormationPhase.EMPTY
+                || memory().filter(it -> it.abandoned().contains(cluster())).isPresent();
+        if (isOver && !new ClusterBackup(directory, disk).present().isEmpty()) {
+            Path unused = setAside();
+        }
+    }
+
+    /** Moves the files of the cluster to a backup, and returns its path. No node may run. */
+    public Path setAside() throws IOException {
+        DirectoryLock ofNode = DirectoryLock.take(directory.toRealPath());
+        try {
+            return new ClusterBackup(directory, disk).setAside(clock.instant());
+        } finally {
+            ofNode.close();
+        }
+    }
+
+    /** Lets other replicas use the directory. Idempotent. */
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,91 @@
+package org.quorate.core.files;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.config.AddressBook;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
+import org.quorate.core.system.FileProblem;
+
+/**
+ * What a replica remembers beyond its clusters, in {@code replica/memory.json}.
+ *
+ * @param joinPort its last join port
+ * @param abandoned the ids of the last clusters that it has given up
+ * @param addresses the join addresses at which it has last found members; they only say where to ask
+ */
+public record ReplicaMemory(int joinPort, List<String> abandoned, List<InetSocketAddress> addresses) {
+    private static final int MAX_VALUES = 256;
+    private static final int MAX_CHARS = 128;
+
+    public ReplicaMemory {
+        abandoned = List.copyOf(abandoned);
+        addresses = addresses.stream().limit(MAX_VALUES).toList();
+    }
+
+    byte[] text() {
+        return new StrictJson()
+                .with("port", joinPort)
+                .withStrings("abandoned", abandoned)
+                .withObjects(
+                        "addresses",
+                        addresses.stream()
+                                .map(each -> new StrictJson()
+                                        .with("host", each.getAddress().getHostAddress())
+                                        .with("port", each.getPort()))
+                                .toList())
+                .text();
+    }
+
+    /** Replaces the file in {@code directory}. Blocks. */
+    public void write(Path directory, Disk disk) throws IOException {
+        new DurableFiles(disk).replace(directory.resolve(NodeFiles.MEMORY), text(), NodeFiles.PUBLIC);
+    }
+
+    /** Reads the file in {@code directory}; empty if there is none. Throws a {@link ClusterException} if it is damaged. */
+    public static Optional<ReplicaMemory> read(Path directory) {
+        if (!NodeFiles.isThere(directory, NodeFiles.MEMORY)) return Optional.empty();
+        Path file = directory.resolve(NodeFiles.MEMORY);
+        try {
+            StrictJson in = StrictJson.parse(NodeFiles.read(directory, NodeFiles.MEMORY));
+            FileFormat.check(file, in);
+            List<InetSocketAddress> addresses = new ArrayList<>();
+            for (StrictJson each : in.objects("addresses", MAX_VALUES))
+                address(each).ifPresent(addresses::add);
+            return Optional.of(new ReplicaMemory(port(in), in.strings("abandoned", MAX_VALUES, MAX_CHARS), addresses));
+        } catch (IOException unreadable) {
+            throw damaged(file, FileProblem.of(unreadable), unreadable);
+        } catch (Malformed wrong) {
+            throw damaged(file, String.valueOf(wrong.getMessage()), wrong);
+        }
+    }
+
+    private static Optional<InetSocketAddress> address(StrictJson in) throws Malformed {
+        String host = in.string("host", MAX_CHARS);
+        if (!AddressBook.isDigits(host) || !AddressBook.isAddress(host)) throw new Malformed("an address is invalid");
+        try {
+            return Optional.of(new InetSocketAddress(InetAddress.getByName(host), port(in)));
+        } catch (UnknownHostException interfaceIsGone) {
+            return Optional.empty();
+        }
+    }
+
+    private static int port(StrictJson in) throws Malformed {
+        return (int) in.number("port", 1, 65_535);
+    }
+
+    private static ClusterException damaged(Path file, String why, Exception cause) {
+        return new ClusterException(
+                Code.DATA_DIR_UNUSABLE,
+                file + " cannot be read (" + why + "); delete this file, which loses no data",
+                cause);
+    }
+}
