@@ -1,0 +1,73 @@
+package org.quorate.core.formation.engine;
+
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import org.quorate.NodeId;
+import org.quorate.core.join.wire.Presence;
+
+/**
+ * Decides when the address that a listed node has announced takes effect. A node that is in the view neither moves nor
+ * loses its address to another one: the new address waits in {@link Peers} until that node has left the view.
+ */
+final class AddressBook {
+    private final Replica replica;
+    private final Peers peers;
+    /** What the address table of the node has. */
+    private final Map<NodeId, InetSocketAddress> links = new TreeMap<>();
+    /** The join addresses of the listed nodes. An empty replica keeps those of its former cluster. */
+    private final Map<NodeId, InetSocketAddress> last = new TreeMap<>();
+
+    private boolean isLastChanged;
+
+    AddressBook(Replica replica, Peers peers) {
+        this.replica = replica;
+        this.peers = peers;
+    }
+
+    void restore(Map<NodeId, InetSocketAddress> lastAddresses) {
+        last.putAll(lastAddresses);
+    }
+
+    Collection<InetSocketAddress> lastAddresses() {
+        return last.values();
+    }
+
+    void onNewIdentity() {
+        links.clear();
+        if (!replica.isMember()) return;
+        isLastChanged = !last.isEmpty();
+        last.clear();
+    }
+
+    void onRoster() {
+        Collection<NodeId> listed = replica.roster.stream().map(ListedNode::id).toList();
+        links.keySet().retainAll(listed);
+        isLastChanged |= last.keySet().retainAll(listed);
+    }
+
+    void apply() {
+        for (ListedNode listed : replica.roster) {
+            Presence peer = replica.isSelf(listed) ? null : peers.of(listed);
+            if (peer == null) continue;
+            if (!peer.link().equals(links.get(listed.id()))) {
+                if (!mayMove(listed.id(), peer.link())) continue;
+                links.values().remove(peer.link());
+                links.put(listed.id(), peer.link());
+                replica.emit(new FormationEffect.SetAddress(listed.id(), peer.link()));
+            }
+            isLastChanged |= !peer.join().equals(last.put(listed.id(), peer.join()));
+        }
+        if (isLastChanged) replica.emit(new FormationEffect.WriteLastAddresses(new TreeMap<>(last)));
+        isLastChanged = false;
+    }
+
+    private boolean mayMove(NodeId node, InetSocketAddress link) {
+        for (Map.Entry<NodeId, InetSocketAddress> each : links.entrySet()) {
+            boolean isAffected = each.getKey().equals(node) || each.getValue().equals(link);
+            if (isAffected && replica.node.view().contains(each.getKey())) return false;
+        }
+        return !link.equals(replica.settings.link());
+    }
+}

@@ -1,0 +1,280 @@
+package org.quorate.core.formation.engine;
+
+import static org.quorate.core.config.FormationPhase.EMPTY;
+import static org.quorate.core.config.FormationPhase.FORMED;
+import static org.quorate.core.config.FormationPhase.TRIAL;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.engine.Effects;
+import org.quorate.engine.Engine;
+
+/**
+ * Decides for one replica, from its start to its end, how it gets into a formed cluster and stays there. Confined to one
+ * thread. The first input is {@link FormationInput.Start}.
+ *
+ * <pre>
+ * EMPTY  to TRIAL    it creates a cluster, or joins one on trial        {@link Founding}
+ * EMPTY  to FORMED   it joins a formed cluster
+ * TRIAL  to BOUND    it sees all nodes as current voters                {@link Trial}
+ * BOUND  to FORMED   all nodes are bound
+ * TRIAL  to EMPTY    it gives up; from BOUND only with a proof
+ * FORMED to EMPTY    it is removed, leaves, or its cluster is lost      {@link Upkeep}
+ * </pre>
+ *
+ * <p>An input only updates what the replica knows. Then all rules are applied to that, so the order of inputs hardly
+ * matters, and whatever has failed is tried again as long as a rule asks for it.
+ */
+public final class FormationEngine implements Engine<FormationInput, FormationEffect> {
+    /** How long a node that is closed tries to leave its cluster. */
+    public static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration DISCARD_RETRY = Duration.ofSeconds(1);
+
+    private final ReplicaSettings settings;
+    private final Replica replica;
+    private final Peers peers;
+    private final AddressBook addresses;
+    private final Rounds rounds;
+    private final Reports reports;
+
+    // These four begin anew with each identity.
+    private Founding founding;
+    private Startup startup;
+    private Trial trial;
+    private Upkeep upkeep;
+
+    private @Nullable Presence published;
+    /** The last effect, which follows the discard that is due. */
+    private @Nullable FormationEffect ending;
+
+    private boolean isActive;
+    private boolean isAnnounced;
+    private long closedAt = -1;
+
+    public FormationEngine(ReplicaSettings settings) {
+        this.settings = settings;
+        replica = new Replica(settings);
+        peers = new Peers(replica);
+        addresses = new AddressBook(replica, peers);
+        rounds = new Rounds(replica, () -> peers.toAsk(addresses.lastAddresses()));
+        reports = new Reports(replica);
+        founding = new Founding(replica, rounds);
+        startup = new Startup(replica, peers, rounds);
+        trial = new Trial(replica);
+        upkeep = new Upkeep(replica, peers);
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return isActive ? replica.deadline() : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void tick(long nowNanos, Effects<FormationEffect> out) {
+        if (nowNanos < deadlineNanos()) return;
+        replica.beginStep(nowNanos, out);
+        applyRules();
+    }
+
+    @Override
+    public void step(long nowNanos, FormationInput input, Effects<FormationEffect> out) {
+        replica.beginStep(nowNanos, out);
+        if (input instanceof FormationInput.Start start && published == null) onStart(start);
+        if (!isActive) return;
+        if (input instanceof FormationInput.Answered answered) {
+            if (!(answered.answer() instanceof Answer.Present present) || !onPresence(present, false)) return;
+        } else if (input instanceof FormationInput.Asked asked) {
+            if (!onPresence(new Answer.Present(asked.presence().join(), asked.presence()), true)) return;
+        } else if (input instanceof FormationInput.RoundEnded ended) {
+            onRound(ended.round());
+        } else if (input instanceof FormationInput.Listed listed && replica.isMember()) {
+            replica.roster = List.copyOf(listed.roster());
+            addresses.onRoster();
+        } else if (input instanceof FormationInput.Observed observed && replica.isMember()) {
+            if (startup.isRunning() || replica.isBusy(Task.START)) replica.node = observed.state();
+        } else if (input instanceof FormationInput.Became became) {
+            onBecame(became);
+        } else if (input instanceof FormationInput.Done done && replica.end(done.task())) {
+            onDone(done.task());
+        } else if (input instanceof FormationInput.Failed failed && replica.end(failed.task())) {
+            onFailed(failed);
+        } else if (input instanceof FormationInput.Removed && replica.isMember()) {
+            discard(ClusterException.Code.REMOVED, Messages.removed(settings));
+        } else if (input instanceof FormationInput.Close && closedAt < 0) {
+            closedAt = nowNanos;
+        }
+        if (isActive) applyRules();
+    }
+
+    private void onStart(FormationInput.Start start) {
+        isActive = true;
+        replica.abandoned = List.copyOf(start.abandoned());
+        become(start.identity(), start.roster());
+        addresses.restore(start.lastAddresses());
+        if (replica.isMember() && !replica.is(FORMED) && replica.abandoned.contains(replica.identity.cluster()))
+            replica.discardReason = "the cluster on trial was given up before this start";
+    }
+
+    private void onBecame(FormationInput.Became became) {
+        boolean isFounder = replica.end(Task.CREATE);
+        replica.end(Task.JOIN);
+        replica.end(Task.DISCARD);
+        become(became.identity(), became.roster());
+        addresses.onNewIdentity();
+        rounds.onNewIdentity(isFounder);
+        if (ending != null) end(ending);
+    }
+
+    private void become(Identity identity, List<ListedNode> roster) {
+        replica.become(identity, roster);
+        founding = new Founding(replica, rounds);
+        startup = new Startup(replica, peers, rounds);
+        trial = new Trial(replica);
+        upkeep = new Upkeep(replica, peers);
+    }
+
+    /** Notes a presence, and returns whether it can change a decision. */
+    private boolean onPresence(Answer.Present answer, boolean hasAsked) {
+        Presence peer = answer.presence();
+        if (isOwn(peer)) return false;
+        Presence former = peers.hear(answer);
+        if (hasAsked && replica.is(EMPTY) && isNews(former, peer)) rounds.hurry();
+        Identity before = replica.identity;
+        boolean wasMember = replica.isMember();
+        trial.meet(peer);
+        return !peer.equals(former)
+                || !before.equals(replica.identity)
+                || (wasMember && !(replica.isMember() && startup.isRunning()));
+    }
+
+    /** The replica's own address can answer with the key that it had before a creation or a discard. */
+    private boolean isOwn(Presence peer) {
+        return peer.key().equals(replica.identity.key())
+                || (peer.join().equals(settings.join()) && peer.name().equals(settings.name()));
+    }
+
+    private static boolean isNews(@Nullable Presence former, Presence peer) {
+        return former == null
+                || former.phase() != peer.phase()
+                || former.isWritable() != peer.isWritable()
+                || !former.join().equals(peer.join());
+    }
+
+    private void onRound(Round round) {
+        Findings found = new Findings(round, this::isOwn, settings);
+        boolean counts = rounds.end();
+        peers.endRound(found.replicas, rounds.lastBegunAt());
+        for (Answer.Present each : found.replicas) trial.meet(each.presence());
+        if (!counts || closedAt >= 0) return;
+        startup.onRound(rounds.followUp(found));
+        if (replica.is(EMPTY)) founding.decide(found, rounds.hasNews());
+        else if (replica.isMember() && !replica.is(TRIAL) && startup.isRunning() && upkeep.isLost(found))
+            discard(ClusterException.Code.CLUSTER_LOST, Messages.lost(Upkeep.LOST_AFTER, settings));
+    }
+
+    private void onDone(Task task) {
+        if (task == Task.FETCH) startup.onFetched();
+        else if (task == Task.START) startup.onStarted();
+        else if (task == Task.LEAVE && replica.isMember())
+            discard(ClusterException.Code.REMOVED, "this node has left the cluster");
+    }
+
+    private void onFailed(FormationInput.Failed failed) {
+        switch (failed.task()) {
+            case CREATE, JOIN -> founding.onFailed(failed);
+            case FETCH -> startup.onFetched();
+            case START -> startup.onFailed(failed);
+            case DISCARD -> {
+                if (ending != null) end(ending);
+                else startup.onFailed(failed);
+            }
+            case PUT, REMOVE, LEAVE -> {} // the rule that has asked for it asks again
+        }
+    }
+
+    /** Discards the files without abandoning the cluster. A node that the application has got cannot go on after that. */
+    private void discard(ClusterException.Code code, String reason) {
+        replica.discardReason = reason;
+        if (closedAt >= 0) ending = new FormationEffect.Closed();
+        else if (isAnnounced) ending = new FormationEffect.Stop(code, reason);
+    }
+
+    private void applyRules() {
+        replica.clearDeadline();
+        if (replica.isMember()) upkeep.observe();
+        if (closedAt >= 0 && !keepsClosing()) {
+            end(new FormationEffect.Closed());
+            return;
+        }
+        if (replica.isMember()) trial.apply();
+        publish();
+        if (replica.isMember()) serve();
+        String reason = replica.discardReason;
+        if (reason != null && !replica.isBusy(Task.FETCH) && !replica.isBusy(Task.START))
+            replica.run(Task.DISCARD, new FormationEffect.Discard(reason), DISCARD_RETRY);
+        rounds.apply();
+        reports.clusters(peers.all());
+        if (!isAnnounced) reportWaiting();
+    }
+
+    private boolean keepsClosing() {
+        if (ending != null) {
+            ending = new FormationEffect.Closed();
+            return replica.isBusy(Task.DISCARD) || !replica.hasPassed(LEAVE_TIMEOUT, closedAt);
+        }
+        return isAnnounced && !replica.hasPassed(LEAVE_TIMEOUT, closedAt) && upkeep.leave();
+    }
+
+    private void serve() {
+        addresses.apply();
+        startup.apply();
+        if (!replica.is(FORMED) || !startup.isRunning() || closedAt >= 0) return;
+        if (!isAnnounced) replica.emit(new FormationEffect.Formed());
+        isAnnounced = true;
+        upkeep.removeAbsent();
+    }
+
+    private void publish() {
+        Identity self = replica.identity;
+        Presence presence = new Presence(
+                settings.name(),
+                self.key(),
+                settings.size(),
+                self.phase(),
+                self.cluster(),
+                self.nodeId(),
+                replica.isMember() && replica.node.isWritable(),
+                settings.join(),
+                settings.link(),
+                peers.others(),
+                replica.abandoned);
+        if (presence.equals(published)) return;
+        // Empty replicas wait for this moment.
+        if (presence.isWritable()
+                && isNews(published, presence)
+                && peers.all().stream().anyMatch(each -> each.presence().phase() == EMPTY)) rounds.hurry();
+        published = presence;
+        replica.emit(new FormationEffect.Publish(presence));
+    }
+
+    private void reportWaiting() {
+        String discardReason = replica.discardReason;
+        if (!startup.failure().isEmpty()) reports.waiting(startup.failure(), false);
+        else if (discardReason != null) reports.waiting(discardReason, true);
+        else if (startup.isRunning()) reports.waiting(trial.message(), trial.isAdvancing());
+        else if (replica.isMember()) reports.waiting(Messages.STARTING, true);
+        else if (founding.message().isEmpty()) reports.waiting(Messages.SEARCHING, true);
+        else reports.waiting(founding.message(), false);
+    }
+
+    private void end(FormationEffect last) {
+        isActive = false;
+        replica.emit(last);
+    }
+}

@@ -1,0 +1,263 @@
+package org.quorate.core.formation.engine;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.Presence;
+
+/**
+ * What a replica tells its operator: what it has found, what it needs, and what to check. Each message is one line of
+ * bounded length, and does not depend on the order of answers, so it changes only when the facts do.
+ */
+final class Messages {
+    static final String SEARCHING = "asking the seeds for other replicas";
+    static final String STARTING = "meeting the other members, and starting the node";
+
+    private static final int MAX_ITEMS = 3;
+    private static final int MAX_NAME = 64;
+    private static final int MAX_EVIDENCE = 100;
+    private static final int MAX_FAILURE = 600;
+    private static final int CLUSTER_ID_CHARS = 23;
+    private static final String KUBERNETES =
+            "In Kubernetes, set publishNotReadyAddresses on the headless service and podManagementPolicy: Parallel";
+
+    private Messages() {}
+
+    static String cannotFound(
+            Findings found,
+            int names,
+            List<Answer.Missing> missing,
+            List<Answer.Present> otherSize,
+            ReplicaSettings settings) {
+        List<String> parts = new ArrayList<>();
+        parts.add(
+                settings.isJoinOnly()
+                        ? "found no cluster, and this replica is set to join only. Start a member, or found the cluster"
+                                + " without joinOnly (--join-only)"
+                        : count(names, settings));
+        if (found.round.unasked() > 0) parts.add(tooManyAddresses(found.round));
+        else for (Answer.Why why : Answer.Why.values()) addMissing(parts, why, missing);
+        if (!otherSize.isEmpty()) parts.add(otherSize(otherSize, settings));
+        if (names + otherSize.size() <= found.replicas.size())
+            parts.add("some replicas have the same name, and count as one. Give each its own host name or node name");
+        List<Round.Seed> unresolved = found.round.seeds().stream()
+                .filter(each -> each.addresses().isEmpty())
+                .toList();
+        if (!unresolved.isEmpty())
+            parts.add(some(unresolved, each -> plain(each.name(), 4 * MAX_NAME))
+                    + (unresolved.size() == 1 ? " has" : " have") + " no address. " + KUBERNETES);
+        if (parts.size() == 1 && !settings.isJoinOnly())
+            parts.add(
+                    "all addresses of the seeds have answered. Start more replicas, and check that the seeds name them. "
+                            + KUBERNETES);
+        return String.join("; ", parts);
+    }
+
+    private static String count(int names, ReplicaSettings settings) {
+        return "found " + names + " of " + settings.size() + (settings.size() == 1 ? " replica" : " replicas");
+    }
+
+    private static String tooManyAddresses(Round round) {
+        return round.seeds().stream()
+                        .max(Comparator.comparingInt(each -> each.addresses().size()))
+                        .filter(each -> each.addresses().size() > 1)
+                        .map(each -> plain(each.name(), 4 * MAX_NAME) + " has "
+                                + each.addresses().size() + " addresses, and ")
+                        .orElse("")
+                + "there are too many addresses to ask in one round, so no cluster is founded. Use seeds that name only"
+                + " the replicas";
+    }
+
+    private static void addMissing(List<String> parts, Answer.Why why, List<Answer.Missing> missing) {
+        List<Answer.Missing> these =
+                missing.stream().filter(each -> each.why() == why).toList();
+        if (these.isEmpty()) return;
+        String where = some(these, each -> address(each.address()));
+        String withEvidence =
+                some(these, each -> address(each.address()) + " (" + plain(each.evidence(), MAX_EVIDENCE) + ")");
+        parts.add(
+                switch (why) {
+                    case SILENT ->
+                        "no answer from " + withEvidence + ". No cluster is founded until every address answers: start"
+                                + " the replica there, open its TCP port, or take it out of the seeds";
+                    case OTHER_SECRET -> "another secret is used at " + where + ". Give all replicas the same secret";
+                    case OTHER_NAME ->
+                        "a cluster of another name answers at " + withEvidence
+                                + ". Give all replicas the same cluster name, or correct the seeds";
+                    case OTHER_PROGRAM ->
+                        "something other than a replica answers at " + withEvidence
+                                + ". Check the names and ports of the seeds";
+                });
+    }
+
+    static String otherSize(List<Answer.Present> peers, ReplicaSettings settings) {
+        return "the size is " + settings.size() + " here, but "
+                + some(peers, each -> each.presence().size() + " on " + replica(each))
+                + ". Give all replicas the same size";
+    }
+
+    static String sameName(List<Answer.Present> namesakes, ReplicaSettings settings) {
+        return "the name " + settings.name() + " is also used by the replica at "
+                + some(namesakes, each -> address(each.address()))
+                + ". This one waits until that one is gone; give each replica its own host name or node name";
+    }
+
+    static String founding(int names, List<Answer.Present> ahead, ReplicaSettings settings) {
+        return count(names, settings)
+                + (ahead.isEmpty()
+                        ? "; founding the cluster"
+                        : "; waiting for " + replica(ahead.get(0)) + " to found the cluster");
+    }
+
+    static String joining(Answer.Present member) {
+        return "joining the cluster through " + replica(member);
+    }
+
+    static String severalClusters(List<Answer.Present> members) {
+        SortedMap<String, List<String>> names = new TreeMap<>();
+        for (Answer.Present each : members)
+            names.computeIfAbsent(each.presence().cluster(), id -> new ArrayList<>())
+                    .add(each.presence().name());
+        return split(names) + ". This replica joins when exactly one is writable";
+    }
+
+    static String split(SortedMap<String, List<String>> names) {
+        return "found " + names.size() + " formed clusters with this name and secret: "
+                + some(
+                        List.copyOf(names.entrySet()),
+                        each -> plain(each.getKey(), CLUSTER_ID_CHARS) + " ("
+                                + some(each.getValue(), name -> plain(name, MAX_NAME)) + ")")
+                + ". They never merge. Choose one to keep, then stop the other replicas and empty their data directories";
+    }
+
+    static String readOnlyCluster(List<Answer.Present> members, ReplicaSettings settings) {
+        return "found the cluster on " + some(members, Messages::replica)
+                + ", but it is read-only and cannot admit this replica. "
+                + (settings.isDisposable()
+                        ? "If its majority is lost, the replicas start over by themselves when at least "
+                                + settings.size() + " are running and all addresses of the seeds answer"
+                        : "Start its other members. If their data is lost for good, run 'quorate expected 1' and"
+                                + " 'quorate store continue' on a member");
+    }
+
+    static String fullTrial(List<Answer.Present> members) {
+        return "found a cluster on trial that has all its nodes. This replica joins when that is formed or given up; if"
+                + " it takes minutes, see the log of " + some(members, Messages::replica);
+    }
+
+    static String closedTrial(List<Answer.Present> members) {
+        return "found a cluster on trial that admits no replica at the moment; if it takes minutes, see the log of "
+                + some(members, Messages::replica);
+    }
+
+    static String failed(FormationInput.Failed failed, ReplicaSettings settings) {
+        String evidence = plain(failed.message(), MAX_FAILURE);
+        if (failed.task() == Task.CREATE) return "cannot create the cluster, and will try again: " + evidence;
+        if (failed.task() == Task.START) return "cannot start the node, and will try again: " + evidence;
+        if (failed.task() == Task.DISCARD)
+            return "cannot move the files in " + settings.directory() + " to backup/, and will try again: " + evidence;
+        return switch (failed.refusal()) {
+            case FULL ->
+                "found a cluster on trial that has no place for this replica. It joins when that cluster is formed or"
+                        + " given up, which takes about a minute if one of its nodes is lost";
+            case NAME_ONLINE ->
+                "a node with the name " + settings.name() + " is online in the cluster. This replica replaces it when"
+                        + " it is gone; if both are meant to run, give each its own host name or node name";
+            case OTHER ->
+                "found the cluster, but the join has failed and is tried again: " + evidence
+                        + " (this replica uses TCP " + address(settings.join()) + " and UDP " + address(settings.link())
+                        + ")";
+        };
+    }
+
+    static String onTrial(List<ListedNode> voters, Duration patience, ReplicaSettings settings) {
+        return "the new cluster is on trial with " + voters.size() + " of " + settings.size() + " voters"
+                + (voters.isEmpty() ? "" : " (" + names(voters) + ")") + ", and starts over after " + time(patience)
+                + " without a new one. If none comes, see the logs of the other replicas, and check that UDP reaches "
+                + address(settings.link());
+    }
+
+    static String confirming(ReplicaSettings settings) {
+        return "the new cluster has had " + settings.size() + " of " + settings.size()
+                + " voters; waiting for all of them to confirm it";
+    }
+
+    static String outlastingLeases(Duration takeover, ReplicaSettings settings) {
+        return confirming(settings) + ", and " + time(takeover) + " for the locks of any former cluster to expire";
+    }
+
+    static String stuck(List<ListedNode> absent, ReplicaSettings settings) {
+        return "cannot find out whether the new cluster was formed, because its store is read-only"
+                + (absent.isEmpty() ? "" : " without " + names(absent))
+                + ". Start the other nodes, and check that UDP reaches " + address(settings.link())
+                + ". If their data is lost for good, stop this replica and empty " + settings.directory()
+                + "; its application has not used the cluster";
+    }
+
+    static String removed(ReplicaSettings settings) {
+        return "the cluster has removed or replaced this node. Its files are moved to backup/ in "
+                + settings.directory() + ", and the replica can join again as a new node";
+    }
+
+    static String lost(Duration readOnly, ReplicaSettings settings) {
+        return "the cluster is lost: its store has been read-only for " + time(readOnly)
+                + ", and the members that are left are no majority. The files are moved to backup/ in "
+                + settings.directory() + ", and the replica can start over without the former data";
+    }
+
+    static String name(Presence peer) {
+        return plain(peer.name(), MAX_NAME);
+    }
+
+    static String time(Duration time) {
+        long seconds = time.plusMillis(999).toSeconds();
+        return seconds > 60 && seconds % 60 == 0 ? seconds / 60 + " min" : seconds + " s";
+    }
+
+    private static String replica(Answer.Present peer) {
+        return name(peer.presence()) + " at " + address(peer.address());
+    }
+
+    private static String names(List<ListedNode> nodes) {
+        return some(nodes, each -> plain(each.name(), MAX_NAME));
+    }
+
+    private static String address(InetSocketAddress address) {
+        String host = address.isUnresolved()
+                ? plain(address.getHostString(), MAX_NAME)
+                : address.getAddress().getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    }
+
+    /** Lists the first few items in the order of their texts, and counts the rest. */
+    private static <T> String some(List<T> items, Function<T, String> text) {
+        List<String> texts = new ArrayList<>(items.size());
+        for (T each : items) texts.add(text.apply(each));
+        texts.sort(Comparator.naturalOrder());
+        if (texts.size() <= MAX_ITEMS) return String.join(", ", texts);
+        return String.join(", ", texts.subList(0, MAX_ITEMS)) + " and " + (texts.size() - MAX_ITEMS) + " more";
+    }
+
+    /** Cuts text from elsewhere, and replaces whatever could end a line or control a terminal. */
+    private static String plain(String text, int maxChars) {
+        StringBuilder plain = new StringBuilder();
+        for (int i = 0; i < Math.min(text.length(), maxChars); i++)
+            plain.append(
+                    switch (Character.getType(text.charAt(i))) {
+                        case Character.CONTROL,
+                                Character.FORMAT,
+                                Character.SURROGATE,
+                                Character.LINE_SEPARATOR,
+                                Character.PARAGRAPH_SEPARATOR -> ' ';
+                        default -> text.charAt(i);
+                    });
+        return text.length() > maxChars ? plain + "..." : plain.toString();
+    }
+}

@@ -1,0 +1,115 @@
+package org.quorate.core.formation.engine;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.wire.Presence;
+
+/** The latest presence of each replica that has asked or answered lately, and the addresses that follow from them. */
+final class Peers {
+    /** How long a replica is remembered. It is forgotten only at the end of a round, so it is asked at least once. */
+    private static final Duration MEMORY = Duration.ofSeconds(10);
+    /** More than the largest cluster. At the limit, the replica that was met first is forgotten. */
+    static final int MAX_PEERS = 512;
+
+    private record Heard(Answer.Present answer, long at) {}
+
+    private final Replica replica;
+    private final Map<String, Heard> byKey = new LinkedHashMap<>();
+    /** At most {@link Presence#MAX_OTHERS}; further ones are left out. */
+    private final Map<InetSocketAddress, Long> answeredAt = new LinkedHashMap<>();
+
+    Peers(Replica replica) {
+        this.replica = replica;
+    }
+
+    /** Notes a presence that has just arrived, and returns the former one of that key. */
+    @Nullable
+    Presence hear(Answer.Present answer) {
+        Presence peer = answer.presence();
+        Heard former = byKey.put(peer.key(), new Heard(answer, replica.now()));
+        if (former != null && former.answer.presence().equals(peer)) return peer;
+        byKey.values().removeIf(each -> !each.answer.equals(answer) && isSamePlace(each.answer.presence(), peer));
+        if (byKey.size() > MAX_PEERS) byKey.remove(byKey.keySet().iterator().next());
+        return former == null ? null : former.answer.presence();
+    }
+
+    /** Notes the answers of a round. They can be older than what has arrived since it began, and do not replace that. */
+    void endRound(Collection<Answer.Present> answers, long begunAt) {
+        long forgotten = replica.now() - MEMORY.toNanos();
+        answeredAt.values().removeIf(at -> at <= forgotten);
+        for (Answer.Present answer : answers) {
+            if (!isOvertaken(answer.presence(), begunAt)) hear(answer);
+            if (answeredAt.size() < Presence.MAX_OTHERS || answeredAt.containsKey(answer.address()))
+                answeredAt.put(answer.address(), replica.now());
+        }
+        byKey.values().removeIf(each -> each.at <= forgotten && each.at < begunAt);
+    }
+
+    private boolean isOvertaken(Presence peer, long since) {
+        for (Heard each : byKey.values()) {
+            Presence known = each.answer.presence();
+            if (each.at >= since && (known.key().equals(peer.key()) || isSamePlace(known, peer))) return true;
+        }
+        return false;
+    }
+
+    private static boolean isSamePlace(Presence one, Presence other) {
+        return one.join().equals(other.join()) || one.link().equals(other.link());
+    }
+
+    /** Returns what a listed node has last said about itself; null if it has not been met. */
+    @Nullable
+    Presence of(ListedNode listed) {
+        Heard heard = byKey.get(listed.key());
+        return heard != null && replica.recognizes(heard.answer.presence(), listed) ? heard.answer.presence() : null;
+    }
+
+    boolean hasMet(ListedNode listed, long since) {
+        Heard heard = byKey.get(listed.key());
+        return heard != null && heard.at >= since && replica.recognizes(heard.answer.presence(), listed);
+    }
+
+    List<Answer.Present> heardSince(long since) {
+        List<Answer.Present> all = new ArrayList<>(byKey.size());
+        for (Heard each : byKey.values()) if (each.at >= since) all.add(each.answer);
+        return all;
+    }
+
+    List<Answer.Present> all() {
+        return heardSince(Long.MIN_VALUE);
+    }
+
+    /** Returns where to ask besides the seeds: at the last addresses, the known replicas, and those that they know. */
+    Set<InetSocketAddress> toAsk(Collection<InetSocketAddress> lastAddresses) {
+        Set<InetSocketAddress> all = new LinkedHashSet<>(lastAddresses);
+        for (Heard each : byKey.values()) all.add(each.answer.address());
+        for (Heard each : byKey.values())
+            for (InetSocketAddress other : each.answer.presence().others())
+                if (all.size() < 2 * MAX_PEERS) all.add(other);
+        all.removeIf(each -> !Findings.isWorthAsking(each, replica.settings));
+        return all;
+    }
+
+    /** Returns the addresses that have answered lately. The members of the view count, too: they are seldom asked. */
+    List<InetSocketAddress> others() {
+        Set<InetSocketAddress> all = new LinkedHashSet<>();
+        for (ListedNode each : replica.roster) {
+            Presence member = replica.sees(each) ? of(each) : null;
+            if (member != null && all.size() < Presence.MAX_OTHERS) all.add(member.join());
+        }
+        answeredAt.forEach((address, at) -> {
+            if (all.size() < Presence.MAX_OTHERS && !all.contains(address) && !replica.hasPassed(MEMORY, at))
+                all.add(address);
+        });
+        return List.copyOf(all);
+    }
+}

@@ -1,0 +1,63 @@
+package org.quorate.core.formation.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.join.inquiry.Answer;
+
+/** Decides when the operator is told what the replica waits for, and which clusters it has met. */
+final class Reports {
+    private static final Duration REMINDER = Duration.ofSeconds(30);
+    /** At most so many messages are logged in the time of a reminder, and none twice. */
+    static final int MAX_LINES = 10;
+
+    private final Replica replica;
+    private final Map<String, Long> loggedAt = new HashMap<>();
+    private String message = "";
+    private boolean wasRoutine;
+    private long lastLineAt;
+    private Set<String> clusters = Set.of();
+
+    Reports(Replica replica) {
+        this.replica = replica;
+    }
+
+    /** Reports the present reason to wait. A routine step is logged only as a reminder. */
+    void waiting(String reason, boolean isRoutine) {
+        boolean isNew = !reason.equals(message);
+        boolean shouldLog = replica.hasPassed(REMINDER, lastLineAt);
+        if (!isNew && !shouldLog && isRoutine == wasRoutine) return;
+        message = reason;
+        wasRoutine = isRoutine;
+        loggedAt.values().removeIf(at -> replica.now() - at >= REMINDER.toNanos());
+        shouldLog |= !isRoutine && !loggedAt.containsKey(reason) && loggedAt.size() < MAX_LINES;
+        if (shouldLog) {
+            lastLineAt = replica.now();
+            loggedAt.put(reason, lastLineAt);
+            replica.hasPassed(REMINDER, lastLineAt);
+        }
+        replica.emit(new FormationEffect.Waiting(reason, shouldLog));
+    }
+
+    /** Reports the formed clusters, including the replica's own, if they have changed. */
+    void clusters(List<Answer.Present> peers) {
+        SortedMap<String, List<String>> names = new TreeMap<>();
+        for (Answer.Present each : peers)
+            if (each.presence().phase() == FormationPhase.FORMED)
+                names.computeIfAbsent(each.presence().cluster(), id -> new ArrayList<>())
+                        .add(each.presence().name());
+        if (replica.is(FormationPhase.FORMED))
+            names.put(
+                    replica.identity.cluster(),
+                    replica.roster.stream().map(ListedNode::name).toList());
+        if (names.keySet().equals(clusters)) return;
+        clusters = names.keySet();
+        replica.emit(new FormationEffect.Clusters(names.size(), names.size() > 1 ? Messages.split(names) : ""));
+    }
+}

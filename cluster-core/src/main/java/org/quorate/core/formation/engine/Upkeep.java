@@ -1,0 +1,166 @@
+package org.quorate.core.formation.engine;
+
+import static org.quorate.core.config.FormationPhase.FORMED;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorate.NodeId;
+import org.quorate.StoreReplica;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.wire.Presence;
+
+/** Keeps the node list in step with the replicas: removes absent nodes, leaves, and recognizes a lost cluster. */
+final class Upkeep {
+    /** How long the store of a disposable replica must be read-only before it may start over. */
+    static final Duration LOST_AFTER = Duration.ofSeconds(60);
+    /** How long a closing node waits for a read-only store. A change of the ring takes less. */
+    static final Duration WRITABLE_WITHIN = Duration.ofSeconds(5);
+
+    private static final Duration REMOVE_RETRY = Duration.ofSeconds(5);
+    private static final Duration LEAVE_RETRY = Duration.ofMillis(250);
+    private static final Comparator<String> SHORT_NAMES_FIRST =
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+
+    private final Replica replica;
+    private final Peers peers;
+    /** For each absent node, the longest absent first: {@link #writableNanos} when it left the view. */
+    private final Map<ListedNode, Long> absent = new LinkedHashMap<>();
+    /** A clock that runs only while the store is writable. */
+    private long writableNanos;
+
+    private boolean isWritable;
+    private long observedAt;
+    private long readOnlySince;
+
+    Upkeep(Replica replica, Peers peers) {
+        this.replica = replica;
+        this.peers = peers;
+        this.observedAt = replica.now();
+        this.readOnlySince = replica.now();
+    }
+
+    /** Takes note of the view, the roster and the state of the store. */
+    void observe() {
+        if (isWritable) {
+            writableNanos += replica.now() - observedAt;
+            readOnlySince = replica.now();
+        }
+        observedAt = replica.now();
+        isWritable = replica.node.isWritable();
+        absent.keySet().removeIf(each -> replica.sees(each) || !replica.roster.contains(each));
+        for (ListedNode each : replica.roster)
+            if (!replica.sees(each) && !replica.isSelf(each)) absent.putIfAbsent(each, writableNanos);
+    }
+
+    /** The lowest member removes a node that has been absent for too long. */
+    void removeAbsent() {
+        if (absent.isEmpty() || !isWritable) return;
+        if (replica.node.view().stream().anyMatch(each -> each.value() < replica.identity.nodeId())) return;
+        Duration limit = replica.settings.removeAfter();
+        int floor = floor();
+        for (Map.Entry<ListedNode, Long> each : absent.entrySet()) {
+            if (!keepsFloor(floor, listed(), each.getKey().id())) continue;
+            if (replica.hasPassed(limit, replica.now() - (writableNanos - each.getValue())))
+                remove(each.getKey(), floor, "it has been absent for " + Messages.time(limit));
+            return;
+        }
+    }
+
+    /** Takes the next step of a node that is closed, and returns whether it still hopes to leave the cluster. */
+    boolean leave() {
+        if (replica.isBusy(Task.LEAVE)) return true;
+        int floor = floor();
+        if (!replica.settings.isDisposable() && isAmongFirst(floor)) return false;
+        List<NodeId> rest = listed();
+        rest.remove(replica.id());
+        List<ListedNode> inTheWay = new ArrayList<>();
+        int present = rest.size() - absent.size();
+        for (ListedNode each : absent.keySet()) {
+            if (2 * present > rest.size()) break;
+            rest.remove(each.id());
+            inTheWay.add(each);
+        }
+        // A member that is no voter yet is about to become one.
+        List<NodeId> votersSoon = new ArrayList<>(replica.node.voters());
+        votersSoon.addAll(replica.node.view());
+        if (!MembershipRules.keepsFloor(floor, rest, votersSoon, replica.id())) return false;
+        if (!isWritable) return !replica.hasPassed(WRITABLE_WITHIN, readOnlySince);
+        if (replica.isBusy(Task.REMOVE) || !keepsFloor(floor, rest, replica.id())) return true;
+        if (inTheWay.isEmpty()) replica.run(Task.LEAVE, new FormationEffect.Leave(floor), LEAVE_RETRY);
+        else remove(inTheWay.get(0), floor, "it is absent, and the others would have no quorum without this node");
+        return true;
+    }
+
+    private void remove(ListedNode node, int floor, String reason) {
+        replica.run(Task.REMOVE, new FormationEffect.Remove(node, floor, reason), REMOVE_RETRY);
+    }
+
+    private boolean isAmongFirst(int count) {
+        return replica.roster.stream()
+                        .filter(each -> SHORT_NAMES_FIRST.compare(each.name(), replica.settings.name()) < 0)
+                        .count()
+                < count;
+    }
+
+    /** Returns the greatest size that a member of the view has, so that one with too small a size does no harm. */
+    private int floor() {
+        int floor = replica.settings.size();
+        for (ListedNode each : replica.roster) {
+            Presence member = replica.sees(each) ? peers.of(each) : null;
+            if (member != null) floor = Math.max(floor, member.size());
+        }
+        return floor;
+    }
+
+    private boolean keepsFloor(int floor, List<NodeId> listed, NodeId leaving) {
+        return MembershipRules.keepsFloor(floor, listed, replica.node.voters(), leaving);
+    }
+
+    private List<NodeId> listed() {
+        return new ArrayList<>(replica.roster.stream().map(ListedNode::id).toList());
+    }
+
+    /** Returns whether the round shows a disposable replica that its cluster has lost its majority for good. */
+    boolean isLost(Findings found) {
+        if (!replica.settings.isDisposable() || isWritable) return false;
+        if (replica.now() - readOnlySince < LOST_AFTER.toNanos()) return false;
+        List<Integer> answering = new ArrayList<>(List.of(replica.identity.nodeId()));
+        boolean hasSuccessor = false;
+        int replicas = 1;
+        for (Answer.Present each : found.replicas) {
+            Presence peer = each.presence();
+            if (replica.sharesCluster(peer)) {
+                if (peer.isWritable()) return false;
+                answering.add(peer.nodeId());
+            } else hasSuccessor |= peer.phase() == FORMED && peer.isWritable();
+            if (peer.size() == replica.settings.size()) replicas++;
+        }
+        boolean seesAll = !found.isBlind() && found.missingSeeds().isEmpty() && replicas >= replica.settings.size();
+        return (hasSuccessor || seesAll) && (lacksVoters(answering) || lacksVotes(answering));
+    }
+
+    private boolean lacksVoters(List<Integer> answering) {
+        List<StoreReplica> all = replica.node.replicas();
+        int voters = 0;
+        int left = 0;
+        for (StoreReplica each : all) {
+            if (!each.isVoter()) continue;
+            voters++;
+            // A node that has come back with a new replica answers, but its voter is gone.
+            boolean isReplaced = all.stream().anyMatch(other -> other.node().equals(each.node()) && !other.isVoter());
+            if (each.state() != StoreReplica.State.AWAY
+                    || (answering.contains(each.node().value()) && !isReplaced)) left++;
+        }
+        return 2 * left <= voters;
+    }
+
+    /** A new node gets its votes before it is a voter of the store. If it is lost then, only the quorum is missing. */
+    private boolean lacksVotes(List<Integer> answering) {
+        return 2 * replica.node.view().size() <= replica.roster.size()
+                && replica.node.view().stream().map(NodeId::value).toList().containsAll(answering);
+    }
+}
