@@ -71,6 +71,12 @@ public interface TransportSession extends AutoCloseable {
     /** Adds a peer or changes its links. Unchanged links are not interrupted. */
     void putPeer(TransportSettings.Peer peer);
 
+    /**
+     * From now on, a link that is down and hears from its peer is tested at once instead of at its next heartbeats, so
+     * that it comes up within a few round trips. For nodes whose peers change their addresses. Optional.
+     */
+    default void connectPromptly() {}
+
     /** Removes a peer and its links. Unknown ids are ignored. */
     void removePeer(NodeId id);
 

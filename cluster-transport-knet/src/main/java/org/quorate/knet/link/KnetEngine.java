@@ -47,6 +47,7 @@ public final class KnetEngine implements AutoCloseable {
     private final SilentHosts silentHosts;
     private final AllowLists allowLists = new AllowLists();
 
+    private boolean isPrompt;
     private long now;
     private long linkDeadline = Long.MAX_VALUE;
     private int dataBytes;
@@ -90,6 +91,11 @@ public final class KnetEngine implements AutoCloseable {
         now = nowNanos;
         if (!wanted.id().equals(self)) changes.putPeer(nowNanos, wanted);
         rearm();
+    }
+
+    /** From now on, a link that is down sends a ping as soon as it receives a ping or a pong. */
+    public void connectPromptly() {
+        isPrompt = true;
     }
 
     /** Removes a peer. Does nothing if it is unknown. */
@@ -368,6 +374,11 @@ public final class KnetEngine implements AutoCloseable {
 
         LinkOwner(Peer peer) {
             this.peer = peer;
+        }
+
+        @Override
+        public boolean isPrompt() {
+            return isPrompt;
         }
 
         @Override

@@ -39,6 +39,9 @@ final class Link implements LinkEffect.Host {
 
     /** What a link needs from the engine. */
     interface Owner {
+        /** Whether a link that is down pings as soon as it hears from the peer. */
+        boolean isPrompt();
+
         void sendPing(Link link, long sentAtNanos);
 
         void sendProbe(Link link, int packetBytes, int plainBytes);
@@ -175,7 +178,12 @@ final class Link implements LinkEffect.Host {
         boolean wasUp = monitor.up();
         monitor(nowNanos, new LinkMonitor.Pong(sentAtNanos));
         if (!wasUp) sendIcmpTrialIfDue(); // so that errors count from the moment the link is up
+        hurry(nowNanos);
         return true;
+    }
+
+    private void hurry(long nowNanos) {
+        if (!monitor.up() && owner.isPrompt() && !lifetime.isRetired()) monitor(nowNanos, new LinkMonitor.Hurry());
     }
 
     /** Returns whether the ping sent at {@code sentAtNanos} has not been answered yet. */
@@ -198,6 +206,7 @@ final class Link implements LinkEffect.Host {
         newestPingHigh = ping.timeHigh();
         newestPingTime = time;
         health.pingReceived(nowNanos, config);
+        hurry(nowNanos);
         return true;
     }
 

@@ -43,6 +43,12 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
     /** An authentic data frame of the peer has arrived over this link. */
     public record DataSeen() implements Input {}
 
+    /**
+     * The peer seems to be there: a link that is down pings it now. Between two ticks, it sends no more such pings than
+     * it needs answers, so recordings cannot make it flood the peer.
+     */
+    public record Hurry() implements Input {}
+
     /** The network credibly reports that the peer cannot be reached. */
     public record Unreachable(String reason) implements Input {}
 
@@ -60,6 +66,8 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
     private long lastPongNanos;
     private long lastPingTick;
     private boolean pinged;
+    private long lastPingNanos;
+    private int hurriedPings;
     private long nextTick;
     private long nextAdjust;
     private long timeoutNanos = FIRST_TIMEOUT_NANOS;
@@ -82,6 +90,7 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
     public void step(long nowNanos, Input input, Effects<LinkEffect> out) {
         if (input instanceof Pong pong) pong(nowNanos, pong.sentAtNanos(), out);
         else if (input instanceof DataSeen) dataSeen(nowNanos, out);
+        else if (input instanceof Hurry) hurry(nowNanos, out);
         else if (input instanceof Reconfigured changed) config = changed.link();
         else if (input instanceof Unreachable report) {
             if (up) goDown("the network reports: " + report.reason(), out);
@@ -112,6 +121,14 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
         if (!up && ponged && nowNanos - lastPongNanos <= recent) comeUp("sends data and answered a ping", out);
     }
 
+    private void hurry(long nowNanos, Effects<LinkEffect> out) {
+        // a ping is known by its time, so two must not have the same
+        if (up || !pinged || nowNanos == lastPingNanos || hurriedPings > config.pongCount()) return;
+        hurriedPings++;
+        lastPingNanos = nowNanos;
+        out.add(new SendPing(nowNanos));
+    }
+
     private void comeUp(String why, Effects<LinkEffect> out) {
         up = true;
         everUp = true;
@@ -127,6 +144,7 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
         if (late > TICK_NANOS) lastPongNanos += late;
         long tick = nextTick + late / TICK_NANOS * TICK_NANOS;
         nextTick = tick + TICK_NANOS;
+        hurriedPings = 0;
         if (nowNanos >= nextAdjust) adjust(nowNanos);
         long silence = nowNanos - lastPongNanos;
         if (up && silence >= timeoutNanos)
@@ -135,6 +153,7 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
         if (!pinged || eager || tick - lastPingTick >= config.pingInterval().toNanos()) {
             pinged = true;
             lastPingTick = tick;
+            lastPingNanos = nowNanos;
             out.add(new SendPing(nowNanos));
         }
     }

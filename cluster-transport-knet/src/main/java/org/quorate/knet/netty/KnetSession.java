@@ -273,6 +273,11 @@ public final class KnetSession implements TransportSession {
     }
 
     @Override
+    public void connectPromptly() {
+        engine.connectPromptly();
+    }
+
+    @Override
     public void removePeer(NodeId id) {
         if (stopped) return;
         engine.removePeer(loop.nowNanos(), id);

@@ -53,6 +53,32 @@ class LinkMonitorTest {
         return taken();
     }
 
+    private List<LinkEffect> hurry(long millis) {
+        monitor.step(millis * MILLI, new LinkMonitor.Hurry(), effects::add);
+        return taken();
+    }
+
+    @Test
+    void aLinkThatIsHurriedComesUpWithinThreeRoundTrips() {
+        assertThat(tick(0)).containsExactly(ping(0));
+        assertThat(pong(1, 0)).isEmpty();
+        assertThat(hurry(1)).containsExactly(ping(1));
+        assertThat(pong(2, 1)).isEmpty();
+        assertThat(hurry(2)).containsExactly(ping(2));
+        assertThat(pong(3, 2)).containsExactly(new LinkChanged(true, "answered 3 pings"));
+        assertThat(hurry(3)).isEmpty();
+    }
+
+    @Test
+    void hurryingSendsFewPingsBetweenTwoTicks() {
+        tick(0);
+        assertThat(hurry(0)).isEmpty();
+        for (int millis = 1; millis <= 3; millis++) assertThat(hurry(millis)).containsExactly(ping(millis));
+        assertThat(hurry(4)).isEmpty();
+        tick(200);
+        assertThat(hurry(201)).containsExactly(ping(201));
+    }
+
     /**
      * Runs all ticks up to {@code toMillis}, answering each ping sent before {@code silentFrom} after a millisecond.
      */
