@@ -188,7 +188,12 @@ class CoreArchitectureTest {
                 .layer("loop")
                 .definedBy(RUNTIME + ".loop")
                 .layer("base")
-                .definedBy(RUNTIME + ".callback", RUNTIME + ".status", RUNTIME + ".state", RUNTIME + ".jfr")
+                .definedBy(
+                        RUNTIME + ".address",
+                        RUNTIME + ".callback",
+                        RUNTIME + ".status",
+                        RUNTIME + ".state",
+                        RUNTIME + ".jfr")
                 .whereLayer("runtime")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("group")

@@ -71,7 +71,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable JoinRequest request;
     private @Nullable Function<FixedConfig, NodeSettings> config;
     private final List<ClusterListener> listeners = new ArrayList<>();
-    private RuntimeOptions options = RuntimeOptions.DEFAULT;
+    private RuntimeOptions options;
     private Duration addressTimeout = Duration.ZERO;
     private Consumer<Progress> progress = step -> {};
     private LeaseSettings leases = LeaseSettings.DEFAULT;
@@ -79,6 +79,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private NodeBuilder(LocalHost host, Clock clock) {
         this.host = host;
         this.clock = clock;
+        this.options = RuntimeOptions.DEFAULT.withHost(host);
     }
 
     /** Creates a builder for a node on {@code host}. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +18,18 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
 import org.quorate.View;
-import org.quorate.core.config.LinkRoutes;
+import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.runtime.callback.PendingRequests;
+import org.quorate.core.runtime.loop.AddressSource;
 import org.quorate.core.runtime.loop.ConfigReader;
 import org.quorate.core.runtime.loop.NodeDriver;
+import org.quorate.core.runtime.loop.PeerLinks;
 import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.runtime.loop.TransportReports;
 import org.quorate.core.runtime.state.RingIdFile;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
-import org.quorate.core.system.SystemHost;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.QuorumEngine;
 import org.quorate.spi.TransportSession;
@@ -44,7 +46,11 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private record Running(
-            TransportSession session, StateStore store, NodeDriver driver, NodeResources.EngineHandle engine) {}
+            TransportSession session,
+            StateStore store,
+            NodeDriver driver,
+            NodeResources.EngineHandle engine,
+            PeerLinks links) {}
 
     /** The failure that stopped the node, if there was one, and the resources to release. */
     private record Stopped(@Nullable Running opened, Optional<ClusterException> failure) {}
@@ -177,15 +183,19 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
             }
             QuorumEngine quorum = NodeResources.quorum(settings, options, store, quorumHost, parts.statusTracker::warn);
             NodeResources.EngineHandle engine = engines.make(settings.config(), self, quorum);
-            TransportSettings links = new TransportPlan(settings.config(), self, new SystemHost()::resolve)
+            AddressSource addresses = NodeResources.addresses(settings, options);
+            TransportSettings planned = new TransportPlan(
+                            settings.config(), self, RingTimers.nodesOnLink0(settings.config()), addresses)
                     .settingsAtStart(settings.key(), warning -> LOG.warn("node {}: {}", self, warning));
-            for (String warning : LinkRoutes.warnings(settings.config(), self, new SystemHost()))
+            for (String warning : addresses.routeWarnings(settings.config(), self))
                 LOG.warn("node {}: {}", self, warning);
-            ConfigReader reader = new ConfigReader(self, settings.source(), settings.config(), links);
+            PeerLinks links = new PeerLinks(addresses, settings.config(), planned);
+            ConfigReader reader = new ConfigReader(self, settings.source(), links);
             NodeDriver driver = new NodeDriver(self, engine.engine(), store, events, reader);
-            session =
-                    NodeResources.transport(settings, options).open(links, new TransportReports(self, driver, events));
-            begun = begin(new Running(session, store, driver, engine), sequence);
+            session = NodeResources.transport(settings, options)
+                    .open(links.usable(), new TransportReports(self, driver, events));
+            begun = begin(new Running(session, store, driver, engine, links), sequence);
+            if (begun) followAddresses(session, links);
         } finally {
             settings.wipeKey(); // the transport keeps its own copy
             if (!begun) {
@@ -194,6 +204,24 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
                 closeEach(store::close);
             }
         }
+    }
+
+    /** Makes the links follow addresses that change without a reload. */
+    private void followAddresses(TransportSession session, PeerLinks links) {
+        if (NodeResources.addresses(settings, options).isChanging()) parts.loopQueue.execute(session::connectPromptly);
+        settings.addresses().ifPresent(table -> {
+            AtomicBoolean isQueued = new AtomicBoolean();
+            Runnable follow = () -> {
+                isQueued.set(false);
+                links.followTable(session);
+                parts.members.update();
+            };
+            Runnable changed = () -> {
+                if (!isQueued.getAndSet(true)) parts.loopQueue.execute(follow);
+            };
+            table.attach(self, changed);
+            changed.run();
+        });
     }
 
     /** Returns false if the node was closed in the meantime. */
@@ -272,7 +300,7 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
         ClusterStatus status = parts.statusTracker.snapshot(
                 opened.engine.quorum().get(),
                 opened.session.peers(),
-                opened.session.links(),
+                opened.links.status(opened.session),
                 List.of(opened.session.counters(), opened.engine.counters().get(), own));
         statusRequests.answer(ticket, parts.callbacks, future -> future.complete(status));
     }

@@ -17,6 +17,7 @@ import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.ring.RingNumbers;
+import org.quorate.core.runtime.loop.AddressSource;
 import org.quorate.core.runtime.state.FileStateStore;
 import org.quorate.core.runtime.state.HeapStateStore;
 import org.quorate.core.runtime.status.QuorumWarnings;
@@ -79,6 +80,13 @@ final class NodeResources {
     /** Returns the id of the node's first group member: the process id, as for members of C programs. */
     static int processId() {
         return (int) ProcessHandle.current().pid();
+    }
+
+    static AddressSource addresses(NodeSettings settings, RuntimeOptions options) {
+        return new AddressSource(
+                options.host(),
+                settings.addresses(),
+                options.resolvesLater() && settings.addresses().isEmpty());
     }
 
     static LinkTransport transport(NodeSettings settings, RuntimeOptions options) {

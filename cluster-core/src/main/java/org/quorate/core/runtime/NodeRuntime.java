@@ -58,6 +58,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.parts = life.parts;
         this.probes = new OwnProbes(
                 settings.self(),
+                NodeResources.addresses(settings, options),
                 () -> NodeResources.transport(settings, options),
                 life::session,
                 parts.loopQueue,

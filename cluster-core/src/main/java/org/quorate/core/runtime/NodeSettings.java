@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
+import org.quorate.core.runtime.address.AddressTable;
 import org.quorate.core.runtime.loop.ConfigurationSource;
 
 /**
@@ -17,6 +18,7 @@ import org.quorate.core.runtime.loop.ConfigurationSource;
  *     memory
  * @param source where the node reads its configuration when the cluster reloads; without one, reloads fail on this node
  * @param promisedVotes the votes that a new node gets when it has been in the ring; 0 if it has all of them
+ * @param addresses the real addresses, if the node list has placeholders
  */
 @SuppressWarnings("ArrayRecordComponent") // the key has one copy, so that it can be wiped
 public record NodeSettings(
@@ -25,7 +27,19 @@ public record NodeSettings(
         byte[] key,
         Optional<Path> dataDir,
         Optional<ConfigurationSource> source,
-        int promisedVotes) {
+        int promisedVotes,
+        Optional<AddressTable> addresses) {
+    /** Creates the settings of a node whose node list has the addresses. */
+    public NodeSettings(
+            ClusterConfig config,
+            NodeId self,
+            byte[] key,
+            Optional<Path> dataDir,
+            Optional<ConfigurationSource> source,
+            int promisedVotes) {
+        this(config, self, key, dataDir, source, promisedVotes, Optional.empty());
+    }
+
     /** Creates the settings of a node that has its votes. */
     public NodeSettings(
             ClusterConfig config,
@@ -34,6 +48,11 @@ public record NodeSettings(
             Optional<Path> dataDir,
             Optional<ConfigurationSource> source) {
         this(config, self, key, dataDir, source, 0);
+    }
+
+    /** Returns a copy that takes all addresses from {@code table}. It shares the key. */
+    public NodeSettings withAddresses(AddressTable table) {
+        return new NodeSettings(config, self, key, dataDir, source, promisedVotes, Optional.of(table));
     }
 
     /** Overwrites the key. */

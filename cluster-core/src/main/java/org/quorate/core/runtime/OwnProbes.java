@@ -13,11 +13,12 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
+import org.quorate.core.config.RingTimers;
 import org.quorate.core.runtime.callback.CallbackQueue;
+import org.quorate.core.runtime.loop.AddressSource;
 import org.quorate.core.runtime.loop.LoopQueue;
 import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.system.OwnThread;
-import org.quorate.core.system.SystemHost;
 import org.quorate.spi.LinkProbes;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.ProbeSession;
@@ -31,6 +32,7 @@ final class OwnProbes implements ProbingNode {
     private static final long TIMEOUT_MILLIS = 2000;
 
     private final NodeId self;
+    private final AddressSource source;
     private final Supplier<LinkTransport> transport;
     private final Supplier<@Nullable TransportSession> session;
     private final LoopQueue loopQueue;
@@ -39,11 +41,13 @@ final class OwnProbes implements ProbingNode {
     /** {@code session} returns the node's session, or null if the node does not run. */
     OwnProbes(
             NodeId self,
+            AddressSource source,
             Supplier<LinkTransport> transport,
             Supplier<@Nullable TransportSession> session,
             LoopQueue loopQueue,
             CallbackQueue callbacks) {
         this.self = self;
+        this.source = source;
         this.transport = transport;
         this.session = session;
         this.loopQueue = loopQueue;
@@ -78,7 +82,12 @@ final class OwnProbes implements ProbingNode {
 
     @Override
     public SortedMap<Integer, SortedMap<Integer, InetSocketAddress>> addresses(ClusterConfig config) {
-        return new TransportPlan(config, self, new SystemHost()::resolve).addresses();
+        SortedMap<Integer, SortedMap<Integer, InetSocketAddress>> all =
+                new TransportPlan(config, self, RingTimers.nodesOnLink0(config), source).addresses();
+        source.table()
+                .ifPresent(table -> all.forEach(
+                        (node, links) -> table.get(NodeId.of(node)).ifPresent(address -> links.put(0, address))));
+        return all;
     }
 
     private Optional<LinkProbes> probes() {

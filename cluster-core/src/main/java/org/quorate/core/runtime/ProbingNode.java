@@ -39,7 +39,8 @@ public interface ProbingNode {
     Optional<ProbeSession> bindProbes(SortedMap<Integer, InetSocketAddress> own);
 
     /**
-     * Returns the configured addresses and ports by node and link, without those that cannot be resolved. May block.
+     * Returns the addresses and ports by node and link, without those that cannot be resolved or are not in the address
+     * table. May block.
      */
     SortedMap<Integer, SortedMap<Integer, InetSocketAddress>> addresses(ClusterConfig config);
 }

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.quorate.Heuristics;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.system.SystemHost;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;
 
@@ -16,36 +18,66 @@ import org.quorate.spi.QuorumProvider;
  * @param transport instead of the one that the configuration names
  * @param quorumProvider instead of the one that the configuration names
  * @param heuristics the check for the quorum device
+ * @param host resolves the host names of the node list
+ * @param resolvesLater whether the host name of a peer may be unknown at the start, and is looked up again
  */
 public record RuntimeOptions(
         Map<String, String> attributes,
         Optional<Executor> callbackExecutor,
         Optional<LinkTransport> transport,
         Optional<QuorumProvider> quorumProvider,
-        Optional<Heuristics> heuristics) {
+        Optional<Heuristics> heuristics,
+        LocalHost host,
+        boolean resolvesLater) {
     /** Nothing is set. */
-    public static final RuntimeOptions DEFAULT =
-            new RuntimeOptions(Map.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    public static final RuntimeOptions DEFAULT = new RuntimeOptions(
+            Map.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), new SystemHost(), false);
 
     public RuntimeOptions withAttribute(String name, String value) {
         Map<String, String> more = new HashMap<>(attributes);
         more.put(name, value);
-        return new RuntimeOptions(Map.copyOf(more), callbackExecutor, transport, quorumProvider, heuristics);
+        return new RuntimeOptions(
+                Map.copyOf(more), callbackExecutor, transport, quorumProvider, heuristics, host, resolvesLater);
     }
 
     public RuntimeOptions withCallbackExecutor(Executor value) {
-        return new RuntimeOptions(attributes, Optional.ofNullable(value), transport, quorumProvider, heuristics);
+        return new RuntimeOptions(
+                attributes, Optional.ofNullable(value), transport, quorumProvider, heuristics, host, resolvesLater);
     }
 
     public RuntimeOptions withTransport(LinkTransport value) {
-        return new RuntimeOptions(attributes, callbackExecutor, Optional.ofNullable(value), quorumProvider, heuristics);
+        return new RuntimeOptions(
+                attributes,
+                callbackExecutor,
+                Optional.ofNullable(value),
+                quorumProvider,
+                heuristics,
+                host,
+                resolvesLater);
     }
 
     public RuntimeOptions withQuorumProvider(QuorumProvider value) {
-        return new RuntimeOptions(attributes, callbackExecutor, transport, Optional.ofNullable(value), heuristics);
+        return new RuntimeOptions(
+                attributes, callbackExecutor, transport, Optional.ofNullable(value), heuristics, host, resolvesLater);
+    }
+
+    public RuntimeOptions withHost(LocalHost value) {
+        return new RuntimeOptions(
+                attributes, callbackExecutor, transport, quorumProvider, heuristics, value, resolvesLater);
+    }
+
+    public RuntimeOptions resolvingLater() {
+        return new RuntimeOptions(attributes, callbackExecutor, transport, quorumProvider, heuristics, host, true);
     }
 
     public RuntimeOptions withHeuristics(Heuristics value) {
-        return new RuntimeOptions(attributes, callbackExecutor, transport, quorumProvider, Optional.ofNullable(value));
+        return new RuntimeOptions(
+                attributes,
+                callbackExecutor,
+                transport,
+                quorumProvider,
+                Optional.ofNullable(value),
+                host,
+                resolvesLater);
     }
 }

@@ -30,7 +30,7 @@ final class RuntimeParts {
     /** {@code inNode} returns whether the node needs the calling thread. */
     RuntimeParts(NodeSettings settings, RuntimeOptions options, Clock clock, BooleanSupplier inNode) {
         NodeId self = settings.self();
-        statusTracker = new StatusTracker(settings.config(), self, clock);
+        statusTracker = new StatusTracker(settings.config(), self, settings.addresses(), clock);
         boolean unused = statusTracker.setAttributes(self, options.attributes());
         CallbackBounds bounds = CallbackBounds.ofHeap(Runtime.getRuntime().maxMemory());
         callbacks = new CallbackQueue(self, bounds, options.callbackExecutor(), inNode, this::backpressureChanged);

@@ -15,16 +15,14 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.CryptoConfig;
+import org.quorate.LinkStatus;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.config.ConfigDifference;
-import org.quorate.core.config.LinkRoutes;
-import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
 import org.quorate.core.system.OwnThread;
-import org.quorate.core.system.SystemHost;
 import org.quorate.spi.EventLoop;
 import org.quorate.spi.KeyChange;
 import org.quorate.spi.TransportSession;
@@ -80,8 +78,7 @@ public final class ConfigReader {
 
     private final NodeId self;
     private final Optional<ConfigurationSource> source;
-    private ClusterConfig configInForce;
-    private TransportSettings linksInForce;
+    private final PeerLinks inForce;
     private @Nullable Links pendingLinks;
     private byte[] hashInUse;
     private @Nullable Fresh pending;
@@ -89,16 +86,19 @@ public final class ConfigReader {
     private boolean closed;
 
     /**
-     * Creates a reader for a node that starts with {@code config} and {@code settings}. Does not copy the key in them;
-     * the caller wipes it.
+     * Creates a reader for a node that starts with {@code links}. Does not copy the key in their settings; the caller
+     * wipes it.
      */
-    public ConfigReader(
-            NodeId self, Optional<ConfigurationSource> source, ClusterConfig config, TransportSettings settings) {
+    public ConfigReader(NodeId self, Optional<ConfigurationSource> source, PeerLinks links) {
         this.self = self;
         this.source = source;
-        this.configInForce = config;
-        this.hashInUse = hash(settings.key());
-        this.linksInForce = settings;
+        this.inForce = links;
+        this.hashInUse = hash(links.settings().key());
+    }
+
+    /** Returns the state of every link. */
+    List<LinkStatus> linkStatus(TransportSession session) {
+        return inForce.status(session);
     }
 
     /** Reads the configuration. Calls {@code then} once, on {@code loop}. */
@@ -109,7 +109,7 @@ public final class ConfigReader {
             then.accept(refused(unreadable("the previous read has not finished yet; check the disk")));
         } else {
             reading = true;
-            ClusterConfig present = configInForce;
+            ClusterConfig present = inForce.config();
             try {
                 OwnThread.start(OwnThread.name(self, "reload"), () -> readBlocking(source.get(), present, loop, then));
             } catch (OutOfMemoryError noThread) {
@@ -162,15 +162,14 @@ public final class ConfigReader {
     }
 
     private void warnOfRoutes(ClusterConfig present, ClusterConfig fresh) {
-        LocalHost host = new SystemHost();
-        List<String> warnings = LinkRoutes.warnings(fresh, self, host);
+        List<String> warnings = inForce.source().routeWarnings(fresh, self);
         if (warnings.isEmpty()) return;
-        warnings.removeAll(LinkRoutes.warnings(present, self, host));
+        warnings.removeAll(inForce.source().routeWarnings(present, self));
         for (String warning : warnings) LOG.warn("node {}: {}", self, warning);
     }
 
     private TransportSettings settings(ClusterConfig config, int nodesOnLink0) {
-        return new TransportPlan(config, self, nodesOnLink0, new SystemHost()::resolve).settings(NO_KEY);
+        return new TransportPlan(config, self, nodesOnLink0, inForce.source()).settings(NO_KEY);
     }
 
     private static Set<NodeId> ids(ClusterConfig config) {
@@ -231,10 +230,7 @@ public final class ConfigReader {
         try {
             TransportSettings settings = wanted.settings();
             if (settings == null) throw Objects.requireNonNull(wanted.refusal());
-            LinkDifference difference = new LinkDifference(linksInForce, settings);
-            if (!difference.isEmpty()) session.reconfigure(settings);
-            linksInForce = settings;
-            return difference.phrases();
+            return inForce.change(session, settings);
         } catch (ClusterException refused) {
             throw new ClusterException(refused.code(), refused.getMessage() + followNodes(session, wanted), refused);
         }
@@ -244,6 +240,7 @@ public final class ConfigReader {
     private String followNodes(TransportSession session, Links wanted) {
         TransportSettings withCurrentLinks = wanted.withCurrentLinks();
         if (withCurrentLinks != null && isTaken(session, withCurrentLinks)) return "";
+        TransportSettings linksInForce = inForce.settings();
         List<TransportSettings.Peer> left = linksInForce.peers().stream()
                 .filter(peer -> wanted.listed().contains(peer.id()))
                 .toList();
@@ -259,8 +256,7 @@ public final class ConfigReader {
 
     private boolean isTaken(TransportSession session, TransportSettings settings) {
         try {
-            if (!new LinkDifference(linksInForce, settings).isEmpty()) session.reconfigure(settings);
-            linksInForce = settings;
+            List<String> unused = inForce.change(session, settings);
             return true;
         } catch (ClusterException refused) {
             LOG.debug("node {}: {}", self, refused.getMessage());
@@ -275,7 +271,7 @@ public final class ConfigReader {
 
     /** Sets the configuration in force. */
     void applied(ClusterConfig config) {
-        configInForce = config;
+        inForce.applied(config);
     }
 
     /** Drops the configuration that was read but not passed to the transport, and wipes its key. */

@@ -205,7 +205,7 @@ public final class NodeDriver implements NodeEffect.Host {
 
     /** Returns the present links. On the event loop. */
     List<LinkStatus> links() {
-        return session == null ? List.of() : session.links();
+        return session == null ? List.of() : reader.linkStatus(session);
     }
 
     // effects of the engine

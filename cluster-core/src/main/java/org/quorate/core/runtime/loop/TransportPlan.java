@@ -4,6 +4,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +20,9 @@ import org.quorate.IpVersion;
 import org.quorate.LinkConfig;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.config.AddressBook;
 import org.quorate.core.config.RingTimers;
+import org.quorate.core.runtime.address.AddressTable;
 import org.quorate.spi.TransportSettings;
 
 /**
@@ -33,10 +37,27 @@ public final class TransportPlan {
     private final NodeId self;
     private final int nodesOnLink0;
     private final Function<String, List<InetAddress>> resolver;
+    /** This node's address, if the node list has placeholders. */
+    private final Optional<InetSocketAddress> ownAddress;
+    /** Whether a peer may have an unresolved address. */
+    private final boolean allowsUnknown;
 
     /** {@code resolver} returns the addresses of a host name or numeric address; empty if there are none. */
     public TransportPlan(ClusterConfig config, NodeId self, Function<String, List<InetAddress>> resolver) {
         this(config, self, RingTimers.nodesOnLink0(config), resolver);
+    }
+
+    /**
+     * Creates the plan of a running node. If {@code source} allows it, a peer whose address is not known gets an
+     * unresolved one. With an address table, that applies to all peers.
+     */
+    public TransportPlan(ClusterConfig config, NodeId self, int nodesOnLink0, AddressSource source) {
+        this.config = config;
+        this.nodesOnLink0 = nodesOnLink0;
+        this.self = self;
+        this.resolver = source.host()::resolve;
+        this.ownAddress = source.table().map(AddressTable::own);
+        this.allowsUnknown = source.isChanging();
     }
 
     /** Uses heartbeats for a ring of {@code nodesOnLink0} nodes. */
@@ -46,6 +67,8 @@ public final class TransportPlan {
         this.nodesOnLink0 = nodesOnLink0;
         this.self = self;
         this.resolver = resolver;
+        this.ownAddress = Optional.empty();
+        this.allowsUnknown = false;
     }
 
     /** Returns the settings. Does not copy {@code key}. Resolves host names, so it may block. */
@@ -64,8 +87,17 @@ public final class TransportPlan {
     private TransportSettings settings(byte[] key, Optional<Consumer<String>> warnings) {
         TreeMap<Integer, InetSocketAddress> own = new TreeMap<>();
         List<TransportSettings.Peer> peers = new ArrayList<>();
+        Map<NodeId, SortedMap<Integer, InetSocketAddress>> all = new HashMap<>();
+        for (NodeConfig node : config.nodes()) all.put(node.id(), resolve(node, warnings));
+        List<InetSocketAddress> every =
+                all.values().stream().flatMap(each -> each.values().stream()).toList();
         for (NodeConfig node : config.nodes()) {
-            SortedMap<Integer, InetSocketAddress> addresses = resolve(node, warnings);
+            SortedMap<Integer, InetSocketAddress> addresses = all.getOrDefault(node.id(), new TreeMap<>());
+            // the name of a peer that is down may still stand for an address that another node has now
+            addresses.replaceAll(
+                    (link, address) -> mayBeUnknown(node, link) && Collections.frequency(every, address) > 1
+                            ? unknown(node, link)
+                            : address);
             if (node.id().equals(self)) own.putAll(addresses);
             else peers.add(peer(node, addresses));
         }
@@ -144,6 +176,7 @@ public final class TransportPlan {
         List<String> missing = new ArrayList<>();
         for (int link : node.addresses().keySet())
             find(node, link)
+                    .or(() -> mayBeUnknown(node, link) ? Optional.of(unknown(node, link)) : Optional.empty())
                     .ifPresentOrElse(
                             address -> found.put(link, address),
                             () -> missing.add("the address "
@@ -161,7 +194,19 @@ public final class TransportPlan {
         return found;
     }
 
+    private boolean mayBeUnknown(NodeConfig node, int link) {
+        return allowsUnknown
+                && !node.id().equals(self)
+                && !AddressBook.isDigits(node.addresses().getOrDefault(link, ""));
+    }
+
+    private InetSocketAddress unknown(NodeConfig node, int link) {
+        return InetSocketAddress.createUnresolved(
+                node.addresses().getOrDefault(link, ""), linkOf(link).port());
+    }
+
     private Optional<InetSocketAddress> find(NodeConfig node, int link) {
+        if (ownAddress.isPresent()) return ownAddress.filter(any -> node.id().equals(self));
         IpVersion version = versionOf(link);
         List<InetAddress> all = resolver.apply(node.addresses().getOrDefault(link, ""));
         return all.stream()

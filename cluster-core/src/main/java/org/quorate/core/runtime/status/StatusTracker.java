@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.quorate.NodeId;
 import org.quorate.PeerStatus;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.core.protocol.effect.RingView;
+import org.quorate.core.runtime.address.AddressTable;
 import org.quorate.core.runtime.status.Snapshots.MemberSnapshot;
 import org.quorate.core.runtime.status.Snapshots.QuorumSnapshot;
 import org.quorate.core.runtime.status.Snapshots.StatusSnapshot;
@@ -35,6 +37,7 @@ public final class StatusTracker {
 
     private ClusterConfig config;
     private final NodeId self;
+    private final Optional<AddressTable> table;
     private final Clock clock;
     private final Map<NodeId, Instant> missingSince = new HashMap<>();
     private final Map<NodeId, Instant> exits = new HashMap<>();
@@ -44,9 +47,10 @@ public final class StatusTracker {
     private List<String> warnings = List.of();
     private @Nullable RingView view;
 
-    public StatusTracker(ClusterConfig config, NodeId self, Clock clock) {
+    public StatusTracker(ClusterConfig config, NodeId self, Optional<AddressTable> table, Clock clock) {
         this.config = config;
         this.self = self;
+        this.table = table;
         this.clock = clock;
         versions.put(self, SoftwareVersion.TEXT);
     }
@@ -128,9 +132,17 @@ public final class StatusTracker {
                 id,
                 listed.map(NodeConfig::displayName).orElseGet(id::toString),
                 votes != null ? votes : listed.map(NodeConfig::votes).orElse(0),
-                listed.map(NodeConfig::addresses).orElseGet(() -> Collections.unmodifiableSortedMap(new TreeMap<>())),
+                listed.map(this::addresses).orElseGet(() -> Collections.unmodifiableSortedMap(new TreeMap<>())),
                 attributes.getOrDefault(id, Map.of()),
                 Optional.ofNullable(versions.get(id)));
+    }
+
+    /** A node that is not in the address table keeps its placeholder, because only a removed node has no address. */
+    private SortedMap<Integer, String> addresses(NodeConfig node) {
+        return table.flatMap(known -> node.id().equals(self) ? Optional.of(known.own()) : known.get(node.id()))
+                .map(address -> Collections.unmodifiableSortedMap(
+                        new TreeMap<>(Map.of(0, address.getAddress().getHostAddress()))))
+                .orElseGet(node::addresses);
     }
 
     /** Returns {@code state} with the missing nodes. */
