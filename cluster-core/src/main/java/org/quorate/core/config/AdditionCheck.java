@@ -46,6 +46,11 @@ final class AdditionCheck {
         return addresses;
     }
 
+    /** Returns whether a node is listed under its placeholder and no other address. */
+    static boolean hasPlaceholder(ConfSection node) {
+        return List.copyOf(addresses(node).values()).equals(List.of(Placeholder.of(value(node, "name"))));
+    }
+
     /** Returns the name of a node for messages. */
     static String nameOf(ConfSection node) {
         return node.key("name").map(ConfKey::value).orElseGet(() -> "node " + value(node, "nodeid"));
@@ -98,7 +103,7 @@ final class AdditionCheck {
     }
 
     private void name(ConfSection node, int link, String address) {
-        if (AddressBook.isDigits(address)) return;
+        if (AddressBook.isDigits(address) || hasPlaceholder(node)) return;
         String whose = "the address " + address + " of " + nameOf(node) + " on link " + link;
         Optional<InetAddress> known = book.find(address);
         if (known.isPresent())

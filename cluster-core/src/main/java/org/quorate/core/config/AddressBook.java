@@ -69,6 +69,7 @@ public final class AddressBook {
     }
 
     private Optional<InetAddress> resolve(String address) {
+        if (Placeholder.is(address)) return Optional.empty();
         List<InetAddress> all = resolver.apply(address);
         if (isDigits(address)) return all.stream().findFirst();
         return all.stream()

@@ -24,7 +24,7 @@ import org.quorate.core.config.Problem.Code;
  * <p>Rules: the new node has the links of the cluster; with a single link, its number may be omitted. No address
  * belongs to another node or link, in whatever notation. A listed name is refused, unless {@code force} is set and ID
  * and votes are equal: then the addresses are replaced. The new ID is the lowest free one, the votes are 1, unless
- * given. The version increases by one.
+ * given. The version increases by one. If all nodes have a {@link Placeholder}, the new one needs its own.
  *
  * <p>Source: pvecm.md 5.4 and 8. Differs: compares resolved addresses, and a given ID has to be free.
  */
@@ -151,7 +151,13 @@ public final class NodeAddition {
     }
 
     private void checkAddress(int link, String address, SortedMap<Integer, String> before) {
-        if (book.find(address).isEmpty())
+        if (!nodes.isEmpty() && nodes.stream().allMatch(AdditionCheck::hasPlaceholder)) {
+            if (!address.equals(Placeholder.of(request.name())))
+                found(
+                        Code.CONFIGURATION,
+                        "the nodes of this cluster are listed under placeholders, so " + request.name()
+                                + " cannot have the address " + address + "; use " + Placeholder.of(request.name()));
+        } else if (book.find(address).isEmpty())
             found(
                     Code.NEW_ADDRESS_UNKNOWN,
                     "the address " + address + " on link " + link + " cannot be resolved; use a numeric address");

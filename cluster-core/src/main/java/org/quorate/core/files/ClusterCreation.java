@@ -11,6 +11,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -77,10 +78,12 @@ public final class ClusterCreation {
     }
 
     Created create(CreateOptions options) {
-        OwnAddresses own = OwnAddresses.of(options, host);
+        Optional<OwnAddresses> real =
+                options.hasPlaceholder() ? Optional.empty() : Optional.of(OwnAddresses.of(options, host));
         OwnAddresses.nameProblem(options.nodeName(), host).ifPresent(problem -> {
             throw new ClusterException(Code.NAME_INVALID, problem);
         });
+        OwnAddresses own = real.orElseGet(() -> OwnAddresses.placeholder(options.nodeName(), host));
         InitialConf conf = new InitialConf(
                 options.clusterName(),
                 own.nodeName(),

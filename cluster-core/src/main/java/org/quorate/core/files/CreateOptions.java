@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import org.quorate.NodeId;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LinkParameter;
+import org.quorate.core.config.Placeholder;
 
 /**
  * The options of a new cluster. They are checked when the cluster is created.
@@ -16,6 +17,7 @@ import org.quorate.core.config.LinkParameter;
  * @param nodeId the ID of the first node
  * @param votes the votes of the first node
  * @param tokenCoefficientMillis added to the token timeout for each node beyond two
+ * @param hasPlaceholder whether the node is listed under its {@link Placeholder}; then {@code links} are ignored
  */
 public record CreateOptions(
         String clusterName,
@@ -23,7 +25,8 @@ public record CreateOptions(
         SortedMap<Integer, LinkParameter> links,
         NodeId nodeId,
         int votes,
-        int tokenCoefficientMillis) {
+        int tokenCoefficientMillis,
+        boolean hasPlaceholder) {
     public CreateOptions {
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
     }
@@ -31,7 +34,7 @@ public record CreateOptions(
     /** Creates options with the default token coefficient. */
     public CreateOptions(
             String clusterName, String nodeName, SortedMap<Integer, LinkParameter> links, NodeId nodeId, int votes) {
-        this(clusterName, nodeName, links, nodeId, votes, InitialConf.TOKEN_COEFFICIENT_MILLIS);
+        this(clusterName, nodeName, links, nodeId, votes, InitialConf.TOKEN_COEFFICIENT_MILLIS, false);
     }
 
     /** Returns the default options. */
@@ -41,23 +44,28 @@ public record CreateOptions(
 
     /** Returns a copy with another node name. */
     public CreateOptions withNodeName(String name) {
-        return new CreateOptions(clusterName, name, links, nodeId, votes, tokenCoefficientMillis);
+        return new CreateOptions(clusterName, name, links, nodeId, votes, tokenCoefficientMillis, hasPlaceholder);
     }
 
     /** Returns a copy with another id and votes. */
     public CreateOptions withPlace(NodeId id, int newVotes) {
-        return new CreateOptions(clusterName, nodeName, links, id, newVotes, tokenCoefficientMillis);
+        return new CreateOptions(clusterName, nodeName, links, id, newVotes, tokenCoefficientMillis, hasPlaceholder);
     }
 
     /** Returns a copy with another address on one link. */
     public CreateOptions withLink(int number, LinkParameter link) {
         TreeMap<Integer, LinkParameter> more = new TreeMap<>(links);
         more.put(number, link);
-        return new CreateOptions(clusterName, nodeName, more, nodeId, votes, tokenCoefficientMillis);
+        return new CreateOptions(clusterName, nodeName, more, nodeId, votes, tokenCoefficientMillis, hasPlaceholder);
+    }
+
+    /** Returns a copy for a cluster whose nodes are listed under placeholders. */
+    public CreateOptions withPlaceholder() {
+        return new CreateOptions(clusterName, nodeName, links, nodeId, votes, tokenCoefficientMillis, true);
     }
 
     /** Returns a copy with this token coefficient. */
     public CreateOptions withTokenCoefficient(int millis) {
-        return new CreateOptions(clusterName, nodeName, links, nodeId, votes, millis);
+        return new CreateOptions(clusterName, nodeName, links, nodeId, votes, millis, hasPlaceholder);
     }
 }

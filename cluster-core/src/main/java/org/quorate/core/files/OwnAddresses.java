@@ -3,6 +3,7 @@ package org.quorate.core.files;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import org.quorate.core.config.AddressBook;
 import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NameRule;
+import org.quorate.core.config.Placeholder;
 
 /**
  * This node's name and its addresses on the links. Host names are resolved once; the configuration gets the addresses.
@@ -57,6 +59,12 @@ public record OwnAddresses(String nodeName, SortedMap<Integer, LinkParameter> li
                     String.join("; ", problems) + "; this host has " + list(host)
                             + ", and each link needs its own address");
         return new OwnAddresses(nodeName, links);
+    }
+
+    /** Returns the name, and its placeholder on link 0. The name must be valid. */
+    static OwnAddresses placeholder(String wanted, LocalHost host) {
+        String name = nodeName(wanted, host);
+        return new OwnAddresses(name, new TreeMap<>(Map.of(0, new LinkParameter(Placeholder.of(name), 0))));
     }
 
     /** Returns {@code wanted}, or the host name without its domain if it is empty. */

@@ -17,6 +17,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Progress;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,8 +65,9 @@ final class AddressWait {
     }
 
     private boolean isMissing(Collection<String> names) {
-        List<InetAddress> addresses =
-                names.stream().flatMap(name -> host.resolve(name).stream()).toList();
+        List<InetAddress> addresses = names.stream()
+                .flatMap(name -> Placeholder.resolve(host, name).stream())
+                .toList();
         if (addresses.isEmpty()) return !hasNetwork();
         return addresses.stream()
                 .noneMatch(each -> canBind(each) || host.addresses().contains(each));

@@ -14,6 +14,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.files.CreateOptions;
 import org.quorate.core.join.client.JoinOptions;
 
@@ -67,7 +68,7 @@ record NodeEnvironment(
         String address = joinAddress
                 .map(JoinAddress::host)
                 .orElseGet(() -> self.addresses().values().iterator().next());
-        return host.resolve(address).stream()
+        return Placeholder.resolve(host, address).stream()
                 .findFirst()
                 .map(found -> new InetSocketAddress(found, joinPort()))
                 .orElseGet(() -> InetSocketAddress.createUnresolved(address, joinPort()));

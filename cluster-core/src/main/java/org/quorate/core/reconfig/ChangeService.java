@@ -34,6 +34,7 @@ import org.quorate.NodeId;
 import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.DeviceCertificates;
@@ -338,7 +339,7 @@ public final class ChangeService implements AutoCloseable {
         List<NodeConfig> found = config.nodes().stream()
                 .filter(node -> node.addresses().values().stream()
                         .anyMatch(each -> each.equals(address)
-                                || number.filter(context.host().resolve(each)::contains)
+                                || number.filter(Placeholder.resolve(context.host(), each)::contains)
                                         .isPresent()))
                 .toList();
         return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();

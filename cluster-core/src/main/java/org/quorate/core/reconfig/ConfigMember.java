@@ -16,6 +16,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RequestHandler;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.StoredConfig;
@@ -112,7 +113,7 @@ final class ConfigMember implements RequestHandler {
                 .map(node -> node.addresses().get(link))
                 .orElse(null);
         if (address.equals(former)) return;
-        boolean isLocal = host.resolve(address).stream()
+        boolean isLocal = Placeholder.resolve(host, address).stream()
                 .anyMatch(each -> each.isLoopbackAddress() || host.addresses().contains(each));
         if (!isLocal)
             problems.add(Problem.error(

@@ -13,6 +13,7 @@ import org.quorate.Arbiter;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 
@@ -47,7 +48,7 @@ final class DeviceChecks {
                 + " a machine that is no node";
         for (NodeConfig node : config.nodes()) {
             List<InetAddress> links = node.addresses().values().stream()
-                    .flatMap(each -> host.resolve(each).stream())
+                    .flatMap(each -> Placeholder.resolve(host, each).stream())
                     .toList();
             if (!Collections.disjoint(links, device))
                 return Optional.of("the quorum device " + name + " is on node " + node.displayName() + onANode);

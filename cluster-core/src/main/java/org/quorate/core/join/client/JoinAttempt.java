@@ -2,6 +2,7 @@ package org.quorate.core.join.client;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.ClusterException;
 import org.quorate.NodeConfig;
@@ -22,6 +24,7 @@ import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.NodeAddition;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.NodeDirectory;
@@ -159,11 +162,14 @@ final class JoinAttempt {
                 own.nodeName(),
                 options.nodeId(),
                 options.votes(),
-                own.links(),
+                options.realAddress().isEmpty()
+                        ? own.links()
+                        : new TreeMap<>(Map.of(0, Placeholder.of(own.nodeName()))),
                 own.address(),
                 NodeAddition.API_VERSION,
                 options.force());
-        Applicant request = new Applicant(node, own.hostName(), key.request(), SoftwareVersion.TEXT);
+        Applicant request =
+                new Applicant(node, own.hostName(), key.request(), SoftwareVersion.TEXT, options.realAddress());
         JoinMessage.Checked checked =
                 connection.askForDecision(new JoinMessage.Check(request), JoinMessage.Checked.class);
         problems.addAll(checked.problems());
@@ -211,7 +217,7 @@ final class JoinAttempt {
                     joiner.probe().get().probe(plan.get(), links, joiner.times().probe()))
                 if (!report.isGood()) {
                     unusable.add(report);
-                    problems.add(Problem.of(Code.LINK_UNREACHABLE, options.force(), report.message()));
+                    problems.add(problemOf(report, plan.get()));
                 }
         } catch (IOException failed) {
             problems.add(Problem.of(
@@ -225,12 +231,29 @@ final class JoinAttempt {
         }
     }
 
+    /** With a placeholder, force only replaces a node of the same name: nobody is there to judge a broken link. */
+    private Problem problemOf(ProbeReport report, ProbePlan plan) {
+        if (options.realAddress().isEmpty())
+            return Problem.of(Code.LINK_UNREACHABLE, options.force(), report.message());
+        String theirs = plan.members().stream()
+                .filter(member -> member.name().equals(report.node()))
+                .map(member -> " and UDP port " + member.port() + " of "
+                        + member.addresses().get(0))
+                .collect(Collectors.joining());
+        InetSocketAddress own = options.realAddress().get();
+        return Problem.error(
+                Code.LINK_UNREACHABLE,
+                report.message() + ". Packets have to pass between UDP port " + own.getPort() + " of "
+                        + own.getAddress().getHostAddress() + theirs);
+    }
+
     private void warnOfRoutes(ProbePlan plan, SortedMap<Integer, String> links) {
         links.forEach((link, address) -> {
             List<InetAddress> members = plan.members().stream()
                     .map(member -> member.addresses().getOrDefault(link, ""))
                     .filter(each -> !each.isEmpty())
-                    .flatMap(each -> joiner.host().resolve(each).stream().limit(1))
+                    .flatMap(each ->
+                            Placeholder.resolve(joiner.host(), each).stream().limit(1))
                     .toList();
             joiner.host().resolve(address).stream()
                     .findFirst()

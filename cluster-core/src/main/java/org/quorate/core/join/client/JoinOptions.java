@@ -1,6 +1,9 @@
 package org.quorate.core.join.client;
 
+import java.net.InetSocketAddress;
 import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -18,13 +21,15 @@ import org.quorate.core.config.LinkParameter;
  * @param links own addresses by link; empty for the address of the host name if the cluster has one link
  * @param nodeId empty for the lowest free one
  * @param votes empty for 1
+ * @param realAddress the node's UDP address and port, if it is to be listed under its placeholder
  */
 public record JoinOptions(
         JoinRequest request,
         String nodeName,
         SortedMap<Integer, LinkParameter> links,
         OptionalInt nodeId,
-        OptionalInt votes) {
+        OptionalInt votes,
+        Optional<InetSocketAddress> realAddress) {
     /** Copies the map. */
     public JoinOptions {
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
@@ -32,29 +37,40 @@ public record JoinOptions(
 
     /** Joins with the defaults of this host. */
     public static JoinOptions of(JoinRequest request) {
-        return new JoinOptions(request, "", new TreeMap<>(), OptionalInt.empty(), OptionalInt.empty());
+        return new JoinOptions(
+                request, "", new TreeMap<>(), OptionalInt.empty(), OptionalInt.empty(), Optional.empty());
     }
 
     /** Returns a copy with another request. */
     public JoinOptions withRequest(JoinRequest other) {
-        return new JoinOptions(other, nodeName, links, nodeId, votes);
+        return new JoinOptions(other, nodeName, links, nodeId, votes, realAddress);
     }
 
     /** Returns a copy with another node name. */
     public JoinOptions withNodeName(String name) {
-        return new JoinOptions(request, name, links, nodeId, votes);
+        return new JoinOptions(request, name, links, nodeId, votes, realAddress);
     }
 
     /** Returns a copy with an address on one link. */
     public JoinOptions withLink(int number, LinkParameter link) {
         TreeMap<Integer, LinkParameter> more = new TreeMap<>(links);
         more.put(number, link);
-        return new JoinOptions(request, nodeName, more, nodeId, votes);
+        return new JoinOptions(request, nodeName, more, nodeId, votes, realAddress);
     }
 
     /** Returns a copy with an id and votes. */
     public JoinOptions withPlace(OptionalInt id, OptionalInt newVotes) {
-        return new JoinOptions(request, nodeName, links, id, newVotes);
+        return new JoinOptions(request, nodeName, links, id, newVotes, realAddress);
+    }
+
+    /**
+     * Returns a copy for a cluster whose nodes are listed under placeholders.
+     *
+     * @param own the node's resolved UDP address and port, which replace its links; the probes bind them
+     */
+    public JoinOptions withPlaceholder(InetSocketAddress own) {
+        LinkParameter link = new LinkParameter(own.getAddress().getHostAddress(), 0);
+        return new JoinOptions(request, nodeName, new TreeMap<>(Map.of(0, link)), nodeId, votes, Optional.of(own));
     }
 
     String member() {

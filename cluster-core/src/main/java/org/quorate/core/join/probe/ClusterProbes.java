@@ -6,10 +6,12 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -19,12 +21,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.GroupMember;
+import org.quorate.GroupMessage;
 import org.quorate.NodeId;
 import org.quorate.Replies;
 import org.quorate.RequestGroup;
 import org.quorate.RequestHandler;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.join.server.MemberProbes;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.runtime.ProbingNode;
@@ -79,8 +84,11 @@ public final class ClusterProbes implements MemberProbes, RequestHandler, AutoCl
         String name = HexFormat.of().formatHex(token);
         byte[] key = plan.key().copy();
         byte[] order = new ProbeOrder.Open(name, key, limit, addresses(plan, joiner)).encode();
+        Set<Integer> answering = new HashSet<>(Set.of(self.value()));
         try {
-            send(order).toCompletableFuture().get(ANSWER_LIMIT.toMillis() * 2, TimeUnit.MILLISECONDS);
+            Replies replies = send(order).toCompletableFuture().get(ANSWER_LIMIT.toMillis() * 2, TimeUnit.MILLISECONDS);
+            for (GroupMessage each : replies.replies())
+                answering.add(each.sender().node().value());
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | ClusterException failure) {
@@ -92,7 +100,24 @@ public final class ClusterProbes implements MemberProbes, RequestHandler, AutoCl
             Arrays.fill(key, (byte) 0);
             Arrays.fill(order, (byte) 0);
         }
-        return () -> close(name);
+        return new Window() {
+            @Override
+            public boolean includes(int nodeId) {
+                return answering.contains(nodeId);
+            }
+
+            @Override
+            public void close() {
+                ClusterProbes.this.close(name);
+            }
+        };
+    }
+
+    @Override
+    public Map<Integer, InetSocketAddress> addresses(ClusterConfig config) {
+        Map<Integer, InetSocketAddress> all = new TreeMap<>();
+        node.addresses(config).forEach((id, links) -> links.values().forEach(address -> all.put(id, address)));
+        return all;
     }
 
     private CompletionStage<Replies> send(byte[] order) {
@@ -122,7 +147,7 @@ public final class ClusterProbes implements MemberProbes, RequestHandler, AutoCl
         TreeMap<Integer, InetSocketAddress> all = new TreeMap<>();
         joiner.forEach((link, digits) -> {
             Integer port = plan.ports().get(link);
-            if (port == null) return;
+            if (port == null || Placeholder.is(digits)) return;
             try {
                 all.put(link, new InetSocketAddress(InetAddress.getByName(digits), port));
             } catch (UnknownHostException noAddress) {

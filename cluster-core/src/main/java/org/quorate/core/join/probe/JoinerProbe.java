@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.join.client.LinkProbe;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.ProbeReport;
@@ -83,8 +84,8 @@ public final class JoinerProbe implements LinkProbe {
         for (ProbePlan.Member member : plan.members()) {
             TreeMap<Integer, InetSocketAddress> links = new TreeMap<>();
             local.forEach((link, mine) -> {
-                InetSocketAddress theirs =
-                        resolve(member.addresses().getOrDefault(link, ""), mine.getPort(), mine.getAddress());
+                int port = member.port() == 0 ? mine.getPort() : member.port();
+                InetSocketAddress theirs = resolve(member.addresses().getOrDefault(link, ""), port, mine.getAddress());
                 if (theirs != null) links.put(link, theirs);
             });
             all.put(member.nodeId(), links);
@@ -94,7 +95,7 @@ public final class JoinerProbe implements LinkProbe {
 
     /** Returns null if the name cannot be resolved to an address of the same family as {@code like}. */
     private static @Nullable InetSocketAddress resolve(String name, int port, @Nullable InetAddress like) {
-        if (name.isEmpty()) return null;
+        if (name.isEmpty() || Placeholder.is(name)) return null;
         try {
             for (InetAddress address : InetAddress.getAllByName(name))
                 if (like == null || address.getClass().equals(like.getClass()))

@@ -1,6 +1,7 @@
 package org.quorate.core.join.server;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -17,6 +18,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.CandidateNode;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.wire.Applicant;
@@ -73,6 +75,7 @@ final class Enrolment {
     }
 
     private static boolean resolvesTo(String nameOrAddress, InetAddress source) {
+        if (Placeholder.is(nameOrAddress)) return false;
         try {
             return List.of(InetAddress.getAllByName(nameOrAddress)).contains(source);
         } catch (UnknownHostException unresolved) {
@@ -131,8 +134,16 @@ final class Enrolment {
                         "an earlier join has listed this machine as node " + name
                                 + "; join with that node name, or remove it first with 'quorate delnode " + name
                                 + "'")));
+        boolean hasPlaceholders = Placeholder.isUsedBy(config.settings());
+        if (hasPlaceholders != applicant.probed().isPresent())
+            problems.add(Problem.error(
+                    Problem.Code.LINKS_DIFFER,
+                    hasPlaceholders
+                            ? "the nodes of this cluster have changing addresses; start " + request.name()
+                                    + " like them, with formation or --form"
+                            : "the nodes of this cluster have fixed addresses; join it with a token"));
         problems.addAll(ofCluster);
-        problems.addAll(absent(config.settings()));
+        if (!hasPlaceholders) problems.addAll(absent(config.settings()));
         return problems;
     }
 
@@ -158,6 +169,7 @@ final class Enrolment {
         ClusterConfig config = member.admission().config().settings();
         byte[] random = new byte[ProbePlan.KEY_BYTES];
         member.random().nextBytes(random);
+        if (Placeholder.isUsedBy(config)) return probeRealAddresses(config, Secret.of(random));
         TreeMap<Integer, Integer> ports = new TreeMap<>();
         config.links().forEach((number, link) -> ports.put(number, link.port()));
         List<ProbePlan.Member> members = new ArrayList<>();
@@ -172,6 +184,34 @@ final class Enrolment {
             own = new TreeMap<>(Map.of(ports.firstKey(), request.address()));
         Duration limit = context.limits().sessionTimeout();
         return new Probing(Optional.of(plan), member.probes().get().open(plan, own, limit));
+    }
+
+    /**
+     * Each node has a port of its own. Leaves out members whose address is not known, and those that are starting and
+     * answer no probes yet.
+     */
+    private Probing probeRealAddresses(ClusterConfig config, Secret key) {
+        MemberProbes probes = member.probes().orElseThrow();
+        InetSocketAddress own = applicant.probed().orElseThrow();
+        SortedMap<Integer, Integer> ports = new TreeMap<>(Map.of(0, own.getPort()));
+        Map<Integer, InetSocketAddress> known = probes.addresses(config);
+        Set<Integer> absent = member.admission().absent();
+        MemberProbes.Window window = probes.open(
+                new ProbePlan(key, ports, List.of()),
+                onLink0(own),
+                context.limits().sessionTimeout());
+        List<ProbePlan.Member> members = new ArrayList<>();
+        for (NodeConfig node : config.nodes()) {
+            int id = node.id().value();
+            InetSocketAddress address = known.get(id);
+            if (address != null && !node.name().equals(request.name()) && !absent.contains(id) && window.includes(id))
+                members.add(new ProbePlan.Member(node.name(), id, onLink0(address), address.getPort()));
+        }
+        return new Probing(Optional.of(new ProbePlan(key, ports, members)), window);
+    }
+
+    private static SortedMap<Integer, String> onLink0(InetSocketAddress address) {
+        return new TreeMap<>(Map.of(0, address.getAddress().getHostAddress()));
     }
 
     /** Uses up the credential. Returns false if it is no longer valid. */

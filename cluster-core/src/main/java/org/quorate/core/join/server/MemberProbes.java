@@ -1,7 +1,10 @@
 package org.quorate.core.join.server;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SortedMap;
+import org.quorate.ClusterConfig;
 import org.quorate.core.join.wire.ProbePlan;
 
 /** Makes the members answer the probes of a joining node. */
@@ -17,9 +20,19 @@ public interface MemberProbes {
      */
     Window open(ProbePlan plan, SortedMap<Integer, String> joiner, Duration limit);
 
+    /** Returns the real address of each listed node that has a placeholder, by id, as far as this node knows it. */
+    default Map<Integer, InetSocketAddress> addresses(ClusterConfig config) {
+        return Map.of();
+    }
+
     /** The members answer probes until it is closed. */
     @FunctionalInterface
     interface Window extends AutoCloseable {
+        /** Whether the member with this id is known to answer. */
+        default boolean includes(int nodeId) {
+            return true;
+        }
+
         @Override
         void close();
     }

@@ -1,5 +1,7 @@
 package org.quorate.core.join.wire;
 
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import org.quorate.core.config.CandidateNode;
 
 /**
@@ -9,10 +11,21 @@ import org.quorate.core.config.CandidateNode;
  * @param hostName the full host name for the certificate; empty if there is none
  * @param certificateRequest a PKCS#10 request with the node's public key, DER in Base64
  * @param software the version of the software
+ * @param probed its real UDP address and port, if {@code node} has a placeholder
  */
-public record Applicant(CandidateNode node, String hostName, String certificateRequest, String software) {
+public record Applicant(
+        CandidateNode node,
+        String hostName,
+        String certificateRequest,
+        String software,
+        Optional<InetSocketAddress> probed) {
+    /** Creates an applicant that is to be listed under its real addresses. */
+    public Applicant(CandidateNode node, String hostName, String certificateRequest, String software) {
+        this(node, hostName, certificateRequest, software, Optional.empty());
+    }
+
     /** Returns a copy for another node. */
     public Applicant withNode(CandidateNode other) {
-        return new Applicant(other, hostName, certificateRequest, software);
+        return new Applicant(other, hostName, certificateRequest, software, probed);
     }
 }

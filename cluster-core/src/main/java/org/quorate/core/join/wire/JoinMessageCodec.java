@@ -1,5 +1,8 @@
 package org.quorate.core.join.wire;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -9,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkConfig;
+import org.quorate.core.config.AddressBook;
 import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
@@ -201,6 +205,9 @@ public final class JoinMessageCodec {
         CandidateNode node = request.node();
         node.nodeId().ifPresent(id -> out.with("nodeId", id));
         node.votes().ifPresent(votes -> out.with("votes", votes));
+        request.probed()
+                .ifPresent(own -> out.with("probeAddress", own.getAddress().getHostAddress())
+                        .with("probePort", own.getPort()));
         return out.with("name", node.name())
                 .with("hostName", request.hostName())
                 .with("request", request.certificateRequest())
@@ -224,7 +231,20 @@ public final class JoinMessageCodec {
                 node,
                 in.stringOrEmpty("hostName", NAME_CHARS),
                 in.string("request", REQUEST_CHARS),
-                readable(in.stringOrEmpty("software", NAME_CHARS)));
+                readable(in.stringOrEmpty("software", NAME_CHARS)),
+                in.has("probeAddress") ? Optional.of(probed(in)) : Optional.empty());
+    }
+
+    private static InetSocketAddress probed(StrictJson in) throws Malformed {
+        String address = in.string("probeAddress", ADDRESS_CHARS);
+        int port = (int) in.number("probePort", 1, 65_535);
+        try {
+            if (AddressBook.isDigits(address) && AddressBook.isAddress(address))
+                return new InetSocketAddress(InetAddress.getByName(address), port);
+        } catch (UnknownHostException unknownInterface) {
+            // reported below
+        }
+        throw new Malformed("the field probeAddress is not a numeric address");
     }
 
     private static StrictJson problems(StrictJson out, List<Problem> problems) {
@@ -267,12 +287,15 @@ public final class JoinMessageCodec {
                 .withByLink("ports", ports)
                 .withObjects(
                         "members",
-                        plan.members().stream()
-                                .map(each -> new StrictJson()
-                                        .with("name", each.name())
-                                        .with("id", each.nodeId())
-                                        .withByLink("addresses", each.addresses()))
-                                .toList());
+                        plan.members().stream().map(JoinMessageCodec::planned).toList());
+    }
+
+    private static StrictJson planned(ProbePlan.Member member) {
+        StrictJson out = new StrictJson()
+                .with("name", member.name())
+                .with("id", member.nodeId())
+                .withByLink("addresses", member.addresses());
+        return member.port() == 0 ? out : out.with("port", member.port());
     }
 
     private static Optional<ProbePlan> plan(StrictJson in) throws Malformed {
@@ -291,7 +314,8 @@ public final class JoinMessageCodec {
             members.add(new ProbePlan.Member(
                     each.string("name", NAME_CHARS),
                     (int) each.number("id", 1, MAX_ID),
-                    each.byLink("addresses", ADDRESS_CHARS)));
+                    each.byLink("addresses", ADDRESS_CHARS),
+                    each.optionalInt("port", 1, 65_535).orElse(0)));
         return Optional.of(new ProbePlan(key, ports, members));
     }
 
