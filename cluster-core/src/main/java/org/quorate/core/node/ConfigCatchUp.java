@@ -6,8 +6,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
@@ -22,6 +25,8 @@ import org.quorate.core.join.client.JoinTimes;
 import org.quorate.core.join.client.RenewClient;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.MemberAddress;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.reconfig.ChangeFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +43,8 @@ final class ConfigCatchUp {
 
     private static final Duration TOTAL = Duration.ofSeconds(4);
     private static final JoinTimes TIMES = new JoinTimes(CONNECT, TOTAL, TOTAL, TOTAL, TOTAL);
+    private static final Duration ONE = Duration.ofSeconds(3);
+    private static final JoinTimes TIMES_OF_ONE = new JoinTimes(CONNECT, ONE, ONE, ONE, ONE);
 
     private final Path dataDir;
     private final LocalHost host;
@@ -68,17 +75,59 @@ final class ConfigCatchUp {
                     && take(new RenewClient(dataDir, host, TIMES)
                             .renew(join.get().members(), join.get().port()));
         } catch (JoinFailure failure) {
-            if (failure.why() == JoinFailure.Why.NOT_A_MEMBER)
-                throw new ClusterException(
-                        Code.REMOVED,
-                        "this node was removed from the cluster while it was offline" + removedAdvice(dataDir),
-                        failure);
-            LOG.debug("{}: no member sent a newer configuration: {}", dataDir, failure.getMessage());
+            refused(failure);
             return false;
         } catch (IOException failed) {
             LOG.warn("{}: could not write the newer configuration: {}", dataDir, failed.toString());
             return false;
         }
+    }
+
+    /**
+     * Asks replicas that have proved themselves in an inquiry, and stores the newest configuration. Ignores those of
+     * other clusters and those that this node knows to be removed. One with a writable store is up to date, so those are
+     * asked first, and the first answer ends the search. Any other one may be outdated itself, so all of them are asked.
+     * Asks nobody new after 4 s, and waits up to 3 s for each.
+     *
+     * @return whether the data directory was updated
+     * @throws ClusterException with {@link Code#REMOVED} if this node was removed from the cluster
+     */
+    boolean renew(List<Presence> replicas) {
+        NodeDirectory directory = NodeDirectory.at(dataDir);
+        String cluster = Fingerprint.of(directory.authority());
+        Set<String> asked =
+                new HashSet<>(Set.of(Fingerprint.ofKey(directory.identity().certificate())));
+        List<Presence> members = replicas.stream()
+                .filter(each -> each.cluster().equals(cluster))
+                .sorted(Comparator.comparing(each -> !each.isWritable()))
+                .toList();
+        long began = System.nanoTime();
+        boolean updated = false;
+        try {
+            for (Presence member : members) {
+                if (System.nanoTime() - began > TOTAL.toNanos()) break;
+                if (!asked.add(member.key()) || files().read().revoked().contains(member.key())) continue;
+                try {
+                    updated |= take(new RenewClient(dataDir, host, TIMES_OF_ONE).renew(member));
+                    if (member.isWritable()) break;
+                } catch (JoinFailure failure) {
+                    refused(failure);
+                }
+            }
+        } catch (IOException failed) {
+            LOG.warn("{}: could not write the newer configuration: {}", dataDir, failed.toString());
+        }
+        return updated;
+    }
+
+    /** Throws if the failure says that this node was removed. */
+    private void refused(JoinFailure failure) {
+        if (failure.why() == JoinFailure.Why.NOT_A_MEMBER)
+            throw new ClusterException(
+                    Code.REMOVED,
+                    "this node was removed from the cluster while it was offline" + removedAdvice(dataDir),
+                    failure);
+        LOG.debug("{}: no member sent a newer configuration: {}", dataDir, failure.getMessage());
     }
 
     /** Returns what to do when the other members have removed the node in {@code dataDir}. */

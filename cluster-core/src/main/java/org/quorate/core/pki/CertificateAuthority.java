@@ -83,6 +83,18 @@ public final class CertificateAuthority {
         }
     }
 
+    /** Returns an identity for a key that no authority has signed yet. Its certificate names nobody. */
+    public static Identity selfSigned(KeyPair pair, Instant now, SecureRandom random) {
+        X500Name name = name("Quorate", "Quorate replica", "replica");
+        try {
+            return new Identity(
+                    signed(builder(name, name, pair.getPublic(), now, now.plus(NODE_LIFE), random), pair.getPrivate()),
+                    pair.getPrivate());
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("failed to build a certificate", impossible);
+        }
+    }
+
     /** Creates a key for a node or an authority. */
     public static KeyPair newKey(SecureRandom random) {
         try {

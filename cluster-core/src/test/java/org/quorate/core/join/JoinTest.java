@@ -551,7 +551,7 @@ class JoinTest extends JoinFixture {
         assertThatThrownBy(() -> stranger.renew(apple, world.server.address().getPort()))
                 .isInstanceOfSatisfying(
                         JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.UNREACHABLE));
-        assertThat(Purpose.values()).hasSize(2);
+        assertThat(Purpose.values()).containsExactly(Purpose.JOIN, Purpose.MEMBER, Purpose.INQUIRE);
     }
 
     @Test

@@ -1,10 +1,15 @@
 package org.quorate.core.join.auth;
 
+import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.List;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
-/** The credential of a joining node: a member's password or a token. {@link #close} wipes it. Not thread-safe. */
+/**
+ * The credential of a joining node: a member's password, a token, or the {@link ClusterSecret}. {@link #close} wipes
+ * it. Not thread-safe.
+ */
 public final class Credential implements AutoCloseable {
     private final String user;
     private final char[] secret;
@@ -46,6 +51,30 @@ public final class Credential implements AutoCloseable {
     /** Copies the secret of a token that the member has hashed with {@code iterations}. */
     public static Credential token(JoinToken token, int iterations) {
         return new Credential(TokenFile.USER_PREFIX + token.number(), token.secret(), iterations, iterations);
+    }
+
+    /** Takes ownership of a key that is derived already. The credential allows no other salt or iterations. */
+    static Credential derived(String user, byte[] salt, int iterations, byte[] salted) {
+        Credential credential = new Credential(user, new char[0], iterations, iterations);
+        credential.salt = salt;
+        credential.iterations = iterations;
+        credential.salted = salted;
+        return credential;
+    }
+
+    /** Returns whether this is the secret of a formation. */
+    public boolean isSecret() {
+        return secret.length == 0;
+    }
+
+    /** Returns the {@link Pass} to show at {@code port}; none for a password or token. */
+    public List<String> passes(InetSocketAddress port) {
+        return isSecret() ? List.of(Pass.of(salted, port)) : List.of();
+    }
+
+    /** Returns false if the salt is fixed and {@code wanted} is another one. */
+    boolean allows(byte[] wanted) {
+        return !isSecret() || Arrays.equals(wanted, salt);
     }
 
     String user() {

@@ -23,19 +23,36 @@ public final class LoginThrottle {
 
     private static final int FREE_FAILURES = 2;
     private static final long FIRST_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long LONGEST_DELAY_NANOS = Duration.ofMinutes(15).toNanos();
+    private static final Duration LONGEST_DELAY = Duration.ofMinutes(15);
     /** A source without attempts for this long starts again without failures. */
     private static final long FORGET_NANOS = Duration.ofHours(1).toNanos();
 
     private record Failures(int count, long lastNanos) {
-        long delayNanos() {
+        long delayNanos(long longestNanos) {
             int doublings = Math.min(count - FREE_FAILURES - 1, 20);
-            return doublings < 0 ? 0 : Math.min(FIRST_DELAY_NANOS << doublings, LONGEST_DELAY_NANOS);
+            return doublings < 0 ? 0 : Math.min(FIRST_DELAY_NANOS << doublings, longestNanos);
         }
     }
 
     private final Map<String, Failures> sources = new LinkedHashMap<>(16, 0.75f, true);
     private final Deque<Long> passwords = new ArrayDeque<>();
+    private final long longestNanos;
+
+    /** Creates a throttle whose delays grow to 15 min. */
+    public LoginThrottle() {
+        this(LONGEST_DELAY);
+    }
+
+    /** Creates a throttle whose delays grow to {@code longest}. */
+    public LoginThrottle(Duration longest) {
+        this.longestNanos = longest.toNanos();
+    }
+
+    /** Returns how long {@code source} has to wait before an attempt without a password, in nanoseconds, or 0. */
+    public long delay(String source, long nowNanos) {
+        Failures before = sources.get(key(source, false));
+        return before == null ? 0 : Math.max(0, before.lastNanos() + before.delayNanos(longestNanos) - nowNanos);
+    }
 
     /**
      * Begins an attempt unless the source has to wait.
@@ -49,7 +66,7 @@ public final class LoginThrottle {
         Failures before = sources.get(attempts);
         if (before != null && nowNanos - before.lastNanos() > FORGET_NANOS) before = null;
         if (before != null) {
-            long wait = before.lastNanos() + before.delayNanos() - nowNanos;
+            long wait = before.lastNanos() + before.delayNanos(longestNanos) - nowNanos;
             if (wait > 0) return wait;
         }
         if (password) {

@@ -35,7 +35,8 @@ public final class ScramAuthenticator {
 
     /** Returns whether {@code start} is valid. */
     public static boolean isWellFormed(Start start) {
-        return start.user().matches(PasswordFile.USER + "|" + TokenFile.USER_PREFIX + "[0-9a-f]{10}")
+        return (ClusterSecret.isAnnouncedBy(start)
+                        || start.user().matches(PasswordFile.USER + "|" + TokenFile.USER_PREFIX + "[0-9a-f]{10}"))
                 && start.nonce().matches("[A-Za-z0-9+/=]{24,64}");
     }
 

@@ -59,6 +59,7 @@ public final class ScramClient implements AutoCloseable {
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
         }
+        if (!credential.allows(salt)) return Optional.empty();
         byte[] salted = credential.salted(salt, challenge.iterations());
         byte[] clientKey = Scram.clientKey(salted);
         serverKey = Scram.serverKey(salted);

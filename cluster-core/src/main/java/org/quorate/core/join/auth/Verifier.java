@@ -29,7 +29,11 @@ final class Verifier {
     static Verifier of(char[] password, int iterations, SecureRandom random) {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
-        byte[] salted = Scram.salted(password, salt, iterations);
+        return of(salt, iterations, Scram.salted(password, salt, iterations));
+    }
+
+    /** Creates the verifier of a derived key, and wipes the key. */
+    static Verifier of(byte[] salt, int iterations, byte[] salted) {
         byte[] clientKey = Scram.clientKey(salted);
         try {
             return new Verifier(salt, iterations, Scram.hash(clientKey), Scram.serverKey(salted));

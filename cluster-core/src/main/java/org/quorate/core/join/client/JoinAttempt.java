@@ -116,7 +116,8 @@ final class JoinAttempt {
         joiner.step(JoinStep.CONNECTING, "connecting to " + options.member() + ", port " + options.port());
         String pinned = options.fingerprint().isEmpty() ? confirmedFingerprint() : options.fingerprint();
         for (int attempt = 1; ; attempt++) {
-            MemberConnection connection = open(Target.pinned(options.member(), options.port(), pinned));
+            MemberConnection connection =
+                    open(Target.pinned(options.member(), options.port(), pinned).showing(credential::passes));
             try {
                 if (attempt == 1) checkClock(connection);
                 authenticate(connection);

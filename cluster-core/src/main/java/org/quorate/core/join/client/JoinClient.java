@@ -2,13 +2,19 @@ package org.quorate.core.join.client;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.auth.Credential;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.Identity;
 
 /**
  * Makes the node of a directory a member of a cluster. If that fails, everything stays as it was. Every method blocks
@@ -59,6 +65,35 @@ public final class JoinClient {
         } catch (IOException refused) {
             throw JoinFailure.unusable(directory, refused);
         }
+    }
+
+    /**
+     * Joins a cluster of replicas with their secret. Waits for the secret's key first, if it is not derived yet.
+     *
+     * @throws JoinFailure with all problems, or the error
+     */
+    public JoinResult join(JoinOptions options, ClusterSecret secret) {
+        try (Credential credential = secret.credential(Long.MAX_VALUE)) {
+            return join(options, credential);
+        } catch (TimeoutException stopping) {
+            throw new JoinFailure(JoinFailure.Why.INTERRUPTED, "interrupted before the join", stopping);
+        }
+    }
+
+    /**
+     * Returns the identity of a replica without a cluster: a self-signed certificate for {@code join.key}, the key of
+     * the next join. Creates the directory and the key if they are missing. Does not take the directory's lock.
+     */
+    public Identity ownIdentity() {
+        JoinJournal.JoinKey key = journal.key(joiner.random());
+        try {
+            new DurableFiles(joiner.disk()).createDirectories(directory);
+            journal.save(key);
+        } catch (IOException refused) {
+            throw JoinFailure.unusable(directory, refused);
+        }
+        return CertificateAuthority.selfSigned(
+                new KeyPair(key.open(), key.secret()), joiner.clock().instant(), joiner.random());
     }
 
     /** Undoes an interrupted join, if there is one, and restores the files of a former cluster. */

@@ -90,8 +90,8 @@ final class JoinJournal {
         return !backups.present().isEmpty();
     }
 
-    /** Writes the key and the record of the join, and moves the files of a former cluster to a backup. */
-    JoinRecord begin(JoinKey key, int port, Instant now) throws IOException {
+    /** Writes the key, which {@link #key} returns from now on. */
+    void save(JoinKey key) throws IOException {
         byte[] pem = Pem.of(key.secret());
         byte[] text = new StrictJson()
                 .with("key", new String(pem, StandardCharsets.US_ASCII))
@@ -103,6 +103,11 @@ final class JoinJournal {
             Arrays.fill(pem, (byte) 0);
             Arrays.fill(text, (byte) 0);
         }
+    }
+
+    /** Writes the key and the record of the join, and moves the files of a former cluster to a backup. */
+    JoinRecord begin(JoinKey key, int port, Instant now) throws IOException {
+        save(key);
         String backup = hasFormerState() ? backups.newBackup(now) : "";
         if (!backup.isEmpty()) backups.keep(backup);
         JoinRecord record = new JoinRecord(port, backup, List.of());

@@ -41,6 +41,13 @@ public record JoinOptions(
                 request, "", new TreeMap<>(), OptionalInt.empty(), OptionalInt.empty(), Optional.empty());
     }
 
+    /** Joins through the replica that an inquiry has found at {@code address}, and only if it still has {@code key}. */
+    public static JoinOptions through(InetSocketAddress address, String key) {
+        return of(JoinRequest.of(address.getAddress().getHostAddress())
+                .port(address.getPort())
+                .fingerprint(key));
+    }
+
     /** Returns a copy with another request. */
     public JoinOptions withRequest(JoinRequest other) {
         return new JoinOptions(other, nodeName, links, nodeId, votes, realAddress);

@@ -7,7 +7,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
@@ -39,7 +41,21 @@ final class MemberConnection implements AutoCloseable {
     }
 
     /** The address of a member or an arbiter, and the check of its certificate. */
-    record Target(String role, String address, int port, Predicate<X509Certificate> accepted) {
+    record Target(
+            String role,
+            String address,
+            int port,
+            Predicate<X509Certificate> accepted,
+            Function<InetSocketAddress, List<String>> passes) {
+        Target(String role, String address, int port, Predicate<X509Certificate> accepted) {
+            this(role, address, port, accepted, any -> List.of());
+        }
+
+        /** Returns a copy that shows the passes for the resolved address. */
+        Target showing(Function<InetSocketAddress, List<String>> shown) {
+            return new Target(role, address, port, accepted, shown);
+        }
+
         Target(String address, int port, Predicate<X509Certificate> accepted) {
             this("member", address, port, accepted);
         }
@@ -64,15 +80,17 @@ final class MemberConnection implements AutoCloseable {
                         Why.UNREACHABLE,
                         "cannot resolve the " + target.role() + "'s address " + target.address()
                                 + "; use a numeric address"));
+        InetSocketAddress port = new InetSocketAddress(address, target.port());
         MemberConnection opened;
         try {
             opened = new MemberConnection(
                     peer,
                     times,
                     JoinConnection.connect(
-                            new InetSocketAddress(address, target.port()),
+                            port,
                             own,
                             target.accepted(),
+                            target.passes().apply(port),
                             times.connect(),
                             times.answer(),
                             times.total(),
@@ -142,6 +160,7 @@ final class MemberConnection implements AutoCloseable {
                 throw notProved("does not know the credential");
             setAuthenticated();
         }
+        if (credential.isSecret()) welcome = receive(Optional.empty(), Welcome.class); // now with the authority
     }
 
     private JoinFailure notProved(String what) {
@@ -163,8 +182,12 @@ final class MemberConnection implements AutoCloseable {
 
     /** Sends {@code question} and waits for an answer of the given type. */
     <M extends JoinMessage> M ask(JoinMessage question, Class<M> type) {
+        return receive(Optional.of(question), type);
+    }
+
+    private <M extends JoinMessage> M receive(Optional<JoinMessage> question, Class<M> type) {
         try {
-            connection.send(question);
+            if (question.isPresent()) connection.send(question.get());
             JoinMessage answer = connection.receive();
             if (type.isInstance(answer)) return type.cast(answer);
             if (answer instanceof JoinMessage.Refused refused) throw failure(refused);

@@ -2,6 +2,7 @@ package org.quorate.core.join.client;
 
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,10 +15,13 @@ import java.util.stream.Collectors;
 import org.quorate.ClusterException;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.join.auth.Pass;
 import org.quorate.core.join.client.JoinFailure.Why;
 import org.quorate.core.join.client.MemberConnection.Target;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.MemberAddress;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.system.OwnThread;
 
@@ -64,6 +68,32 @@ public final class RenewClient {
         return await(answer);
     }
 
+    /**
+     * Asks one replica that has proved itself in an inquiry, at its join address. Trusts it if it shows the key of its
+     * presence, in a certificate of this node's authority. Blocks at most for the total timeout. The caller closes the
+     * answer's key.
+     *
+     * @throws JoinFailure with {@link Why#NOT_A_MEMBER} if the node was removed, or with the error
+     */
+    public JoinMessage.Current renew(Presence member) {
+        NodeDirectory own = NodeDirectory.at(directory);
+        X509Certificate authority = own.authority();
+        Target target = new Target(
+                        member.join().getAddress().getHostAddress(),
+                        member.join().getPort(),
+                        shown -> Fingerprint.ofKey(shown).equals(member.key())
+                                && NodeDirectory.isSignedBy(shown, authority))
+                .showing(port -> List.of(Pass.ofMembers(Fingerprint.of(authority), port)));
+        return ask(own.identity(), target);
+    }
+
+    private JoinMessage.Current ask(Identity own, Target target) {
+        try (MemberConnection connection =
+                MemberConnection.open(target, Optional.of(own), "", host, times, new SecureRandom())) {
+            return connection.askForDecision(new JoinMessage.Renew(), JoinMessage.Current.class);
+        }
+    }
+
     private JoinMessage.Current await(CompletableFuture<JoinMessage.Current> answer) {
         try {
             return answer.get(times.total().toMillis(), TimeUnit.MILLISECONDS);
@@ -85,10 +115,8 @@ public final class RenewClient {
         List<JoinFailure> failures = new ArrayList<>();
         for (MemberAddress member : members)
             for (String address : member.addresses()) {
-                Target target = Target.pinned(address, port, member.fingerprint());
-                try (MemberConnection connection =
-                        MemberConnection.open(target, Optional.of(own), "", host, times, new SecureRandom())) {
-                    return connection.askForDecision(new JoinMessage.Renew(), JoinMessage.Current.class);
+                try {
+                    return ask(own, Target.pinned(address, port, member.fingerprint()));
                 } catch (JoinFailure failed) {
                     if (failed.why() == Why.NOT_A_MEMBER) throw failed; // a decision of the cluster
                     failures.add(failed);

@@ -59,6 +59,7 @@ final class Enrolment {
      * node only from that node's own address, and only with unchanged addresses.
      */
     private boolean mayReplace(CandidateNode wanted, InetAddress source) {
+        if (context.isFormation()) return true; // the secret replaces any absent node
         if (!replaced.isEmpty()) return replaced.equals(wanted.name());
         return wanted.force() && (token.isEmpty() || hasAddressOf(wanted, source));
     }
@@ -216,6 +217,7 @@ final class Enrolment {
 
     /** Uses up the credential. Returns false if it is no longer valid. */
     boolean useCredential() {
+        if (context.isFormation()) return true; // the secret is never used up
         context.deleteCredentialsOfRemoved(); // some minutes may have passed since the authentication
         return token.isPresent()
                 ? member.tokens().use(token.get(), joiner)

@@ -35,10 +35,12 @@ final class JoinContext {
     private final String node;
     private final OwnCertificates certificates;
     private final ScramAuthenticator authenticator;
+    private final boolean isFormation;
     private final LoginThrottle throttle = new LoginThrottle();
 
     /** Throws a {@link ClusterException} if the directory contains no complete node with a certificate. */
-    JoinContext(JoinMember member, JoinLimits limits, JoinCounters counters) {
+    JoinContext(JoinMember member, JoinLimits limits, JoinCounters counters, boolean isFormation) {
+        this.isFormation = isFormation;
         this.member = member;
         this.limits = limits;
         this.counters = counters;
@@ -61,6 +63,11 @@ final class JoinContext {
 
     JoinMember member() {
         return member;
+    }
+
+    /** Returns whether this is the port of a replica, where joining nodes have proved the secret. */
+    boolean isFormation() {
+        return isFormation;
     }
 
     JoinLimits limits() {
@@ -158,10 +165,5 @@ final class JoinContext {
         if (config.revoked().stream().anyMatch(each -> Fingerprint.matches(each, certificate))) return true;
         String name = CommonName.of(certificate);
         return config.settings().nodes().stream().noneMatch(node -> node.name().equals(name));
-    }
-
-    /** Returns whether a peer expects another cluster. */
-    boolean isOtherCluster(String wanted) {
-        return !wanted.isEmpty() && !wanted.equals(cluster);
     }
 }

@@ -33,7 +33,9 @@ public enum JoinCounter {
     /** Nodes that reported a complete join. */
     CONFIRMED("join.confirmed"),
     /** Members that received configuration and key. */
-    RENEWED("join.renewed");
+    RENEWED("join.renewed"),
+    /** Inquiries of replicas that were answered. */
+    INQUIRED("join.inquired");
 
     private final String key;
 

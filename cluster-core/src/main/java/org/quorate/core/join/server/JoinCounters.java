@@ -7,8 +7,12 @@ import java.util.TreeMap;
 
 /** Counts by {@link JoinCounter}. Thread-safe. */
 final class JoinCounters {
-    private static final Set<JoinCounter> SUCCESSES =
-            Set.of(JoinCounter.ACCEPTED, JoinCounter.ADMITTED, JoinCounter.CONFIRMED, JoinCounter.RENEWED);
+    private static final Set<JoinCounter> SUCCESSES = Set.of(
+            JoinCounter.ACCEPTED,
+            JoinCounter.ADMITTED,
+            JoinCounter.CONFIRMED,
+            JoinCounter.RENEWED,
+            JoinCounter.INQUIRED);
 
     private final Map<JoinCounter, Long> counts = new EnumMap<>(JoinCounter.class);
 

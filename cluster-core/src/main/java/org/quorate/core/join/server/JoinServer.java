@@ -1,18 +1,12 @@
 package org.quorate.core.join.server;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -27,43 +21,29 @@ public final class JoinServer implements AutoCloseable {
     public static final int DEFAULT_PORT = 5404;
 
     private static final int BACKLOG = 64;
-    private static final long END_SECONDS = 5;
 
     private final ServerSocket socket;
-    private final JoinLimits limits;
     private final JoinCounters counters;
-    private final Handler handler;
-    private final ConnectionLimit sources;
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final ThreadPoolExecutor sessions;
+    private final Lane.Handler handler;
+    private final Lane lane;
     /** Only closes sockets, so it is never late. */
     private final ScheduledThreadPoolExecutor timeouts;
 
     private final Thread acceptor;
     private volatile boolean closed;
 
-    /** Serves one connection, on a thread that may block. */
-    interface Handler {
-        void serve(Socket peer, String source, SessionTimeout timeout);
-    }
-
     private JoinServer(
-            ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
+            ServerSocket socket,
+            JoinLimits limits,
+            JoinCounters counters,
+            Lane.Handler handler,
+            ThreadFactory threads) {
         this.socket = socket;
-        this.limits = limits;
         this.counters = counters;
         this.handler = handler;
-        this.sources = new ConnectionLimit(limits.perSource());
-        this.sessions = new ThreadPoolExecutor(
-                limits.sessions(),
-                limits.sessions(),
-                30,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(limits.waiting()),
-                threads);
-        this.sessions.allowCoreThreadTimeOut(true);
         this.timeouts = new ScheduledThreadPoolExecutor(1, threads);
         this.timeouts.setRemoveOnCancelPolicy(true);
+        this.lane = new Lane(limits, counters, timeouts, threads);
         this.acceptor = threads.newThread(this::acceptAll);
     }
 
@@ -78,12 +58,12 @@ public final class JoinServer implements AutoCloseable {
     public static JoinServer start(
             JoinMember member, InetSocketAddress bind, JoinLimits limits, ThreadFactory threads) {
         JoinCounters counters = new JoinCounters();
-        JoinContext context = new JoinContext(member, limits, counters);
+        JoinContext context = new JoinContext(member, limits, counters, false);
         return start(
                 bound("join", bind),
                 limits,
                 counters,
-                (peer, source, timeout) -> new JoinSession(context, peer, source, timeout).run(),
+                (peer, source, timeout) -> new JoinSession(context, new Session(peer, source, timeout, counters)).run(),
                 threads);
     }
 
@@ -99,7 +79,11 @@ public final class JoinServer implements AutoCloseable {
     }
 
     private static JoinServer start(
-            ServerSocket socket, JoinLimits limits, JoinCounters counters, Handler handler, ThreadFactory threads) {
+            ServerSocket socket,
+            JoinLimits limits,
+            JoinCounters counters,
+            Lane.Handler handler,
+            ThreadFactory threads) {
         JoinServer server = new JoinServer(socket, limits, counters, handler, threads);
         boolean done = false;
         try {
@@ -122,14 +106,18 @@ public final class JoinServer implements AutoCloseable {
             done = true;
             return socket;
         } catch (IOException refused) {
-            throw new ClusterException(
-                    Code.PORT_BUSY,
-                    "cannot open the " + purpose + " port " + bind + " (" + refused.getMessage()
-                            + "); stop the process that uses it or choose another port",
-                    refused);
+            throw busy(purpose, bind, refused);
         } finally {
-            if (!done && socket != null) close(socket);
+            if (!done && socket != null) Lane.close(socket);
         }
+    }
+
+    static ClusterException busy(String purpose, InetSocketAddress bind, IOException refused) {
+        return new ClusterException(
+                Code.PORT_BUSY,
+                "cannot open the " + purpose + " port " + bind + " (" + refused.getMessage()
+                        + "); stop the process that uses it or choose another port",
+                refused);
     }
 
     /** Returns the bound address. */
@@ -148,65 +136,20 @@ public final class JoinServer implements AutoCloseable {
     }
 
     private void acceptAll() {
-        new ServiceLoop("the join port " + address(), () -> closed).run(() -> take(socket.accept()));
-    }
-
-    private void take(Socket peer) {
-        String source = ConnectionLimit.source(peer.getInetAddress());
-        if (!sources.begin(source, System.nanoTime())) {
-            counters.add(JoinCounter.REFUSED_BUSY);
-            close(peer);
-            return;
-        }
-        SessionTimeout timeout = new SessionTimeout(peer, timeouts, () -> sources.refund(source));
-        boolean taken = false;
-        try {
-            open.add(peer);
-            timeout.set(limits.loginTimeout());
-            sessions.execute(() -> runSession(peer, source, timeout));
-            taken = true;
-            counters.add(JoinCounter.ACCEPTED);
-        } catch (RejectedExecutionException full) {
-            counters.add(JoinCounter.REFUSED_BUSY);
-        } finally {
-            if (!taken) end(peer, source, timeout); // also if no thread could be created
-        }
-    }
-
-    private void runSession(Socket peer, String source, SessionTimeout timeout) {
-        try {
-            handler.serve(peer, source, timeout);
-        } finally {
-            end(peer, source, timeout);
-        }
-    }
-
-    private void end(Socket peer, String source, SessionTimeout timeout) {
-        timeout.cancel();
-        close(peer);
-        open.remove(peer);
-        sources.end(source);
-    }
-
-    private static void close(Closeable peer) {
-        try {
-            peer.close();
-        } catch (IOException gone) {
-            // closed anyway
-        }
+        new ServiceLoop("the join port " + address(), () -> closed)
+                .run(() -> lane.take(socket.accept(), Duration.ZERO, handler));
     }
 
     /** Closes all connections and the port. Waits at most 10 s. Idempotent. */
     @Override
     public void close() {
         closed = true;
-        close(socket);
-        open.forEach(JoinServer::close);
-        sessions.shutdownNow();
+        Lane.close(socket);
+        lane.stop();
         timeouts.shutdownNow();
         try {
-            sessions.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
-            acceptor.join(TimeUnit.SECONDS.toMillis(END_SECONDS));
+            lane.awaitEnd();
+            acceptor.join(TimeUnit.SECONDS.toMillis(Lane.END_SECONDS));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

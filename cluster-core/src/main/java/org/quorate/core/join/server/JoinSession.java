@@ -4,18 +4,16 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.ClusterException;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
+import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.auth.ScramAuthenticator;
 import org.quorate.core.join.auth.ScramServer;
 import org.quorate.core.join.wire.JoinConnection;
-import org.quorate.core.join.wire.JoinConnection.InvalidMessage;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessage.Purpose;
 import org.quorate.core.join.wire.JoinMessage.Refused;
@@ -34,102 +32,47 @@ final class JoinSession {
     private static final Logger LOG = LoggerFactory.getLogger(JoinSession.class);
     private static final String CREDENTIAL_REFUSED =
             "the password or token was refused: it is wrong, expired or already used";
-    private static final String INTERNAL_ERROR = "internal error of the member; see its log";
 
     private final JoinContext context;
+    private final Session session;
     private final Socket peer;
     private final String source;
     private final SessionTimeout timeout;
     private final Identity identity;
-    /** Whether the peer is authenticated. Other peers get no details of errors. */
-    private boolean authenticated;
 
-    JoinSession(JoinContext context, Socket peer, String source, SessionTimeout timeout) {
+    JoinSession(JoinContext context, Session session) {
         this.context = context;
-        this.peer = peer;
-        this.source = source;
-        this.timeout = timeout;
+        this.session = session;
+        this.peer = session.peer();
+        this.source = session.source();
+        this.timeout = session.timeout();
         this.identity = context.identity();
     }
 
-    /** Ends the session with an answer to the peer. */
-    private static final class Rejection extends Exception {
-        private static final long serialVersionUID = 1L;
-        private final JoinCounter counter;
-        private final transient Refused answer;
-
-        Rejection(JoinCounter counter, Refused answer) {
-            super(answer.message());
-            this.counter = counter;
-            this.answer = answer;
-        }
-
-        Rejection(JoinCounter counter, JoinRefusal reason, String message) {
-            this(counter, Refused.of(reason, message));
-        }
-    }
-
     void run() {
-        JoinConnection connection;
-        try {
-            connection = JoinConnection.accept(
-                    peer, identity, context::couldBeMember, context.member().random());
-        } catch (IOException refused) {
-            context.count(timeout.hasExpired() ? JoinCounter.DROPPED_LATE : JoinCounter.DROPPED_TLS);
-            return;
-        }
-        try {
-            converse(connection);
-            connection.end();
-        } catch (InvalidMessage wrong) {
-            context.count(JoinCounter.DROPPED_MALFORMED);
-            LOG.debug("dropped a connection to the join port: {}", wrong.getMessage());
-            answer(connection, Refused.of(JoinRefusal.MALFORMED, String.valueOf(wrong.getMessage())));
-        } catch (IOException ended) {
-            context.count(timeout.hasExpired() ? JoinCounter.DROPPED_LATE : JoinCounter.DROPPED_ENDED);
-        } catch (Rejection rejection) {
-            context.count(rejection.counter);
-            LOG.debug("refused a request on the join port: {}", rejection.getMessage());
-            answer(connection, rejection.answer);
-        } catch (ClusterException failed) {
-            context.count(JoinCounter.FAILED);
-            LOG.warn("a join failed: {}", failed.getMessage());
-            answer(
-                    connection,
-                    Refused.of(
-                            JoinRefusal.FAILED, authenticated ? String.valueOf(failed.getMessage()) : INTERNAL_ERROR));
-        } catch (RuntimeException | VirtualMachineError | LinkageError broken) {
-            context.count(JoinCounter.FAILED);
-            LOG.error("internal error on the join port", broken);
-            answer(connection, Refused.of(JoinRefusal.FAILED, INTERNAL_ERROR));
-        } finally {
-            connection.close(); // a try-with-resources statement would close the connection before the answer
-        }
-    }
-
-    private static void answer(JoinConnection connection, Refused refused) {
-        try {
-            connection.send(refused);
-            connection.end();
-        } catch (IOException gone) {
-            // the peer is gone
-        }
+        session.run(
+                () -> JoinConnection.accept(
+                        peer, identity, context::couldBeMember, context.member().random()),
+                this::converse);
     }
 
     private void converse(JoinConnection connection) throws IOException, Rejection {
-        JoinMessage.Hello hello = connection.receive(JoinMessage.Hello.class);
-        if (hello.format() != JoinMessage.FORMAT || hello.api() < NodeAddition.API_VERSION - 1)
-            throw new Rejection(
-                    JoinCounter.REFUSED_VERSION,
-                    JoinRefusal.VERSION,
-                    "this member supports version " + NodeAddition.API_VERSION + " of the join protocol in format "
-                            + JoinMessage.FORMAT + ", the other node version " + hello.api() + " in format "
-                            + hello.format() + "; install the same software version on both");
-        if (context.isOtherCluster(hello.cluster()))
-            throw new Rejection(
-                    JoinCounter.REFUSED_CLUSTER,
-                    JoinRefusal.WRONG_CLUSTER,
-                    "this node belongs to another cluster, " + context.cluster());
+        JoinMessage.Hello hello = Session.hello(connection, context.cluster());
+        if (hello.purpose() == Purpose.INQUIRE) throw noFormation();
+        welcome(connection);
+        if (hello.purpose() == Purpose.MEMBER) answerMember(connection);
+        else enrol(connection, authenticate(connection));
+    }
+
+    private Rejection noFormation() {
+        return new Rejection(
+                JoinCounter.REFUSED_CREDENTIAL,
+                JoinRefusal.OTHER,
+                "the cluster " + context.cluster()
+                        + " was not started by formation and has no secret; join it with a token or password");
+    }
+
+    void welcome(JoinConnection connection) throws IOException {
         connection.send(new JoinMessage.Welcome(
                 JoinMessage.FORMAT,
                 NodeAddition.API_VERSION,
@@ -138,17 +81,16 @@ final class JoinSession {
                 Fingerprint.of(context.authority()),
                 context.node(),
                 context.member().clock().millis()));
-        if (hello.purpose() == Purpose.MEMBER) answerMember(connection);
-        else join(connection);
     }
 
-    private void answerMember(JoinConnection connection) throws IOException, Rejection {
+    void answerMember(JoinConnection connection) throws IOException, Rejection {
         JoinMessage question = connection.receive();
         Optional<X509Certificate> shown = connection.peer();
-        if (shown.isEmpty()) throw unknown();
-        authenticated = true;
+        // The port of a replica accepts any certificate in the handshake.
+        if (shown.isEmpty() || (context.isFormation() && !context.couldBeMember(shown.get()))) throw unknown();
+        session.setAuthenticated();
         timeout.set(context.limits().sessionTimeout());
-        if (!(question instanceof JoinMessage.Renew)) throw outOfOrder();
+        if (!(question instanceof JoinMessage.Renew)) throw Rejection.outOfOrder();
         StoredConfig.WithKey current = context.member().admission().configWithKey();
         try (Secret key = Secret.of(current.key())) {
             StoredConfig config = current.config();
@@ -181,13 +123,9 @@ final class JoinSession {
                 "this member does not know the key of the certificate");
     }
 
-    private static Rejection outOfOrder() {
-        return new Rejection(JoinCounter.DROPPED_MALFORMED, JoinRefusal.MALFORMED, "unexpected message");
-    }
-
-    private void join(JoinConnection connection) throws IOException, Rejection {
-        Optional<String> token = authenticate(connection);
-        authenticated = true;
+    /** Checks and admits a node that has authenticated, with {@code token} or otherwise. */
+    void enrol(JoinConnection connection, Optional<String> token) throws IOException, Rejection {
+        session.setAuthenticated();
         connection.setAuthenticated();
         timeout.set(context.limits().sessionTimeout());
         connection.setReadTimeout(context.limits().sessionTimeout());
@@ -226,19 +164,11 @@ final class JoinSession {
     /** Returns the number of the token that authenticated the joining node; empty for the password. */
     private Optional<String> authenticate(JoinConnection connection) throws IOException, Rejection {
         JoinMessage.Start start = connection.receive(JoinMessage.Start.class);
-        if (!ScramAuthenticator.isWellFormed(start)) throw outOfOrder();
+        if (!ScramAuthenticator.isWellFormed(start)) throw Rejection.outOfOrder();
+        if (ClusterSecret.isAnnouncedBy(start)) throw noFormation();
         Optional<String> token = ScramAuthenticator.token(start);
         long wait = context.beginAttempt(source, token.isEmpty());
-        if (wait > 0) {
-            long millis = Duration.ofNanos(wait).toMillis() + 1;
-            throw new Rejection(
-                    JoinCounter.REFUSED_TOO_EARLY,
-                    new Refused(
-                            JoinRefusal.TRY_LATER,
-                            "too many attempts have failed; try again in " + (millis + 999) / 1000 + " s",
-                            millis,
-                            List.of()));
-        }
+        if (wait > 0) throw Rejection.tooEarly(wait);
         byte[] binding = Fingerprint.bytes(identity.certificate());
         context.deleteCredentialsOfRemoved();
         ScramServer proof = context.authenticator().challenge(start, binding);

@@ -47,6 +47,11 @@ final class SessionTimeout {
         }
     }
 
+    /** Returns the time until the socket is closed. */
+    synchronized long nanosLeft() {
+        return closing == null ? 0 : closing.getDelay(TimeUnit.NANOSECONDS);
+    }
+
     private void closePeer() {
         try {
             peer.close();

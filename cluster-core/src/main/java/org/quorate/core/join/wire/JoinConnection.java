@@ -1,5 +1,6 @@
 package org.quorate.core.join.wire;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,13 +13,16 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -32,6 +36,8 @@ import org.quorate.core.system.OwnThread;
  */
 public final class JoinConnection implements AutoCloseable {
     private static final String TLS = "TLSv1.3";
+    /** The application protocol (ALPN) that only the ports of replicas agree to. */
+    private static final String FORMATION = "quorate-formation";
 
     private final Socket plain;
     private final SSLSocket tls;
@@ -91,6 +97,20 @@ public final class JoinConnection implements AutoCloseable {
             Duration totalTimeout,
             SecureRandom random)
             throws IOException {
+        return connect(member, own, accepted, List.of(), connectTimeout, answerTimeout, totalTimeout, random);
+    }
+
+    /** Connects to a member and shows {@code passes} in the first record, for the port of a replica. */
+    public static JoinConnection connect(
+            InetSocketAddress member,
+            Optional<Identity> own,
+            Predicate<X509Certificate> accepted,
+            List<String> passes,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration totalTimeout,
+            SecureRandom random)
+            throws IOException {
         Socket plain = SocketChannel.open().socket(); // an interrupt of this thread closes a channel's socket
         Trust trust = new Trust(accepted);
         CountDownLatch ended = new CountDownLatch(1);
@@ -100,10 +120,8 @@ public final class JoinConnection implements AutoCloseable {
             plain.setTcpNoDelay(true);
             plain.connect(member, millis(connectTimeout));
             plain.setSoTimeout(millis(answerTimeout));
-            SSLSocket tls = (SSLSocket) context(own, trust, random)
-                    .getSocketFactory()
-                    .createSocket(plain, member.getAddress().getHostAddress(), member.getPort(), false);
-            tls.setUseClientMode(true);
+            SSLSocket tls = client(plain, context(own, trust, random));
+            if (!passes.isEmpty()) offer(tls, passes);
             handshake(tls, trust);
             JoinConnection connection = new JoinConnection(plain, tls, trust, ended);
             done = true;
@@ -114,6 +132,35 @@ public final class JoinConnection implements AutoCloseable {
                 plain.close();
             }
         }
+    }
+
+    /**
+     * Makes the handshake of an inquiry on a connected socket, and accepts any certificate. Has no timeout: the caller
+     * closes {@code plain} in time, also if this throws.
+     */
+    public static JoinConnection connectAsReplica(Socket plain, Identity own, List<String> passes, SecureRandom random)
+            throws IOException {
+        Trust trust = new Trust(any -> true);
+        plain.setTcpNoDelay(true);
+        SSLSocket tls = client(plain, context(Optional.of(own), trust, random));
+        offer(tls, passes);
+        handshake(tls, trust);
+        return new JoinConnection(plain, tls, trust, new CountDownLatch(1));
+    }
+
+    private static SSLSocket client(Socket plain, SSLContext context) throws IOException {
+        SSLSocket tls = (SSLSocket) context.getSocketFactory()
+                .createSocket(plain, plain.getInetAddress().getHostAddress(), plain.getPort(), false);
+        tls.setUseClientMode(true);
+        return tls;
+    }
+
+    /** Offers {@link #FORMATION}. The passes travel as further protocols, which no port chooses. */
+    private static void offer(SSLSocket tls, List<String> passes) {
+        SSLParameters parameters = tls.getSSLParameters();
+        parameters.setApplicationProtocols(
+                Stream.concat(Stream.of(FORMATION), passes.stream()).toArray(String[]::new));
+        tls.setSSLParameters(parameters);
     }
 
     private static void closeAfter(Socket plain, Duration timeout, CountDownLatch ended) {
@@ -135,9 +182,27 @@ public final class JoinConnection implements AutoCloseable {
     public static JoinConnection accept(
             Socket plain, Identity own, Predicate<X509Certificate> accepted, SecureRandom random) throws IOException {
         Trust trust = new Trust(accepted);
+        return accept(
+                plain,
+                (SSLSocket) context(Optional.of(own), trust, random)
+                        .getSocketFactory()
+                        .createSocket(plain, null, false),
+                trust);
+    }
+
+    /** Like {@link #accept}, with any certificate, for the port of a replica that has read {@code first} already. */
+    public static JoinConnection acceptAsReplica(Socket plain, byte[] first, Identity own, SecureRandom random)
+            throws IOException {
+        Trust trust = new Trust(any -> true);
+        SSLSocket tls = (SSLSocket) context(Optional.of(own), trust, random)
+                .getSocketFactory()
+                .createSocket(plain, new ByteArrayInputStream(first), false);
+        offer(tls, List.of());
+        return accept(plain, tls, trust);
+    }
+
+    private static JoinConnection accept(Socket plain, SSLSocket tls, Trust trust) throws IOException {
         plain.setTcpNoDelay(true);
-        SSLSocket tls = (SSLSocket)
-                context(Optional.of(own), trust, random).getSocketFactory().createSocket(plain, null, false);
         tls.setUseClientMode(false);
         tls.setWantClientAuth(true);
         handshake(tls, trust);
@@ -174,6 +239,11 @@ public final class JoinConnection implements AutoCloseable {
     /** Returns the peer's certificate. The peer has authenticated that it has the key. */
     public Optional<X509Certificate> peer() {
         return trust.shown();
+    }
+
+    /** Returns whether both sides have said in the handshake that they are replicas of a formation. */
+    public boolean isWithReplica() {
+        return FORMATION.equals(tls.getApplicationProtocol());
     }
 
     /** Sets how long a read may block. */

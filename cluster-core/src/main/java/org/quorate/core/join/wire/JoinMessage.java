@@ -11,6 +11,9 @@ import org.quorate.core.config.Problem;
  * {@link Challenge}, {@link Accepted}, {@link Checked}, {@link Admitted}; the last message has no answer. A member that
  * presents its certificate sends {@link Hello}, then {@link Renew}, and receives {@link Current}. {@link Refused} can
  * replace any answer and ends the connection.
+ *
+ * <p>In an inquiry, {@link Recognized} answers {@link Hello}. Unless each side knows the other's key, {@link Start} to
+ * {@link Accepted} follow. Then each side sends {@link Present}, the asking one first.
  */
 public sealed interface JoinMessage {
     /** The maximum length in bytes, as JSON. */
@@ -32,7 +35,9 @@ public sealed interface JoinMessage {
         /** To join the cluster. */
         JOIN,
         /** To get the current configuration as a member that presents its certificate. */
-        MEMBER
+        MEMBER,
+        /** To exchange presences, as replicas of a formation. */
+        INQUIRE
     }
 
     /**
@@ -193,6 +198,16 @@ public sealed interface JoinMessage {
             this(authority, certificate, "");
         }
     }
+
+    /**
+     * Answers the {@link Hello} of an inquiry.
+     *
+     * @param isKnown whether the key of the asking replica is in the roster
+     */
+    record Recognized(boolean isKnown) implements JoinMessage {}
+
+    /** Tells a replica that has proved itself who the sender is. */
+    record Present(Presence presence) implements JoinMessage {}
 
     /** Requests the current configuration and key. */
     record Renew() implements JoinMessage {}

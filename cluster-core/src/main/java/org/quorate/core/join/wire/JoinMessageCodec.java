@@ -95,6 +95,8 @@ public final class JoinMessageCodec {
                         in.string("authority", PEM_CHARS),
                         in.string("certificate", PEM_CHARS),
                         readable(in.stringOrEmpty("warning", JoinMessage.MAX_MESSAGE_CHARS)));
+            case "recognized" -> new JoinMessage.Recognized(in.isTrue("known"));
+            case "presence" -> new JoinMessage.Present(PresenceCodec.read(in));
             case "renew" -> new JoinMessage.Renew();
             case "current" ->
                 new JoinMessage.Current(
@@ -182,6 +184,10 @@ public final class JoinMessageCodec {
             out.with("is", "certified").with("authority", m.authority()).with("certificate", m.certificate());
             return m.warning().isEmpty() ? out : out.with("warning", m.warning());
         }
+        if (message instanceof JoinMessage.Recognized m)
+            return out.with("is", "recognized").with("known", m.isKnown());
+        if (message instanceof JoinMessage.Present m)
+            return PresenceCodec.write(out.with("is", "presence"), m.presence());
         return out.with("is", "renew");
     }
 
@@ -197,6 +203,7 @@ public final class JoinMessageCodec {
         return switch (in.string("purpose", 32)) {
             case "join" -> JoinMessage.Purpose.JOIN;
             case "member" -> JoinMessage.Purpose.MEMBER;
+            case "inquire" -> JoinMessage.Purpose.INQUIRE;
             default -> throw new Malformed("unknown purpose");
         };
     }

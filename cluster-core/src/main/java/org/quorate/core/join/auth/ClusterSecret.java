@@ -1,0 +1,185 @@
+package org.quorate.core.join.auth;
+
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.quorate.core.join.wire.JoinMessage.Accepted;
+import org.quorate.core.join.wire.JoinMessage.Challenge;
+import org.quorate.core.join.wire.JoinMessage.Proof;
+import org.quorate.core.join.wire.JoinMessage.Start;
+import org.quorate.core.system.OwnThread;
+
+/**
+ * The secret that all replicas of a cluster have, and a second one while it is being replaced. A replica proves the
+ * first and accepts both. The key of each is derived once, on a thread of its own, when it is first needed; so a
+ * derivation outlasts a connection that times out. Thread-safe.
+ */
+public final class ClusterSecret implements AutoCloseable {
+    static final String USER = "secret";
+
+    private final String cluster;
+    private final byte[] salt;
+    private final int iterations;
+    private final List<Key> keys = new ArrayList<>();
+
+    /**
+     * Copies the secrets. The caller wipes the arrays.
+     *
+     * @param cluster the cluster's name
+     * @param alsoAccepted empty for none
+     */
+    public ClusterSecret(String cluster, char[] secret, char[] alsoAccepted) {
+        this(cluster, secret, alsoAccepted, PasswordFile.ITERATIONS);
+    }
+
+    /** Copies the secrets of replicas that all hash them with {@code iterations}. */
+    public ClusterSecret(String cluster, char[] secret, char[] alsoAccepted, int iterations) {
+        this.cluster = cluster;
+        this.salt = Arrays.copyOf(
+                Scram.hash(("quorate formation " + cluster).getBytes(StandardCharsets.UTF_8)), Verifier.SALT_BYTES);
+        this.iterations = iterations;
+        keys.add(new Key(secret));
+        if (alsoAccepted.length > 0) keys.add(new Key(alsoAccepted));
+    }
+
+    /** One secret and the key that is derived from it. */
+    private final class Key {
+        private final char[] secret;
+        private @Nullable CompletableFuture<byte[]> derived;
+        private boolean closed;
+
+        Key(char[] secret) {
+            this.secret = secret.clone();
+        }
+
+        synchronized CompletableFuture<byte[]> derive() {
+            if (derived == null)
+                derived = OwnThread.call("cluster-secret", () -> Scram.salted(secret, salt, iterations));
+            return derived;
+        }
+
+        /** Returns a copy of the key, which the caller wipes; empty if it is not derived yet, or wiped. */
+        synchronized Optional<byte[]> now() {
+            return closed || derived == null || !derived.isDone()
+                    ? Optional.empty()
+                    : Optional.of(derived.join().clone());
+        }
+
+        byte[] await(long nanos) throws TimeoutException {
+            try {
+                derive().get(nanos, TimeUnit.NANOSECONDS);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException failed) {
+                throw new IllegalStateException("could not derive the key of the secret", failed.getCause());
+            }
+            return now().orElseThrow(TimeoutException::new);
+        }
+
+        synchronized void close() {
+            closed = true;
+            Arrays.fill(secret, '\0');
+            if (derived != null) {
+                var unused = derived.thenAccept(key -> Arrays.fill(key, (byte) 0));
+            }
+        }
+    }
+
+    /** Returns the cluster's name. */
+    public String cluster() {
+        return cluster;
+    }
+
+    /** Begins to derive the key of the first secret in the background, unless that has begun. Does not block. */
+    public void prepare() {
+        var unused = keys.get(0).derive();
+    }
+
+    /** Returns whether the key of the first secret has been derived. */
+    public boolean isPrepared() {
+        return keys.get(0).now().map(ClusterSecret::wipe).isPresent();
+    }
+
+    /**
+     * Returns the first secret as a credential. The caller closes it.
+     *
+     * @throws TimeoutException if its key is not derived within {@code nanos}; also after an interrupt or {@link #close}
+     */
+    public Credential credential(long nanos) throws TimeoutException {
+        return Credential.derived(USER, salt, iterations, keys.get(0).await(nanos));
+    }
+
+    /** Returns the {@link Pass} to show at {@code port}; empty until the key is derived. */
+    public Optional<String> pass(InetSocketAddress port) {
+        return pass(keys.get(0), port);
+    }
+
+    /** Returns each {@link Pass} that is valid at the own {@code port}. Derives nothing. */
+    public List<String> acceptedPasses(InetSocketAddress port) {
+        return keys.stream().flatMap(key -> pass(key, port).stream()).toList();
+    }
+
+    private static Optional<String> pass(Key key, InetSocketAddress port) {
+        return key.now().map(salted -> {
+            String pass = Pass.of(salted, port);
+            wipe(salted);
+            return pass;
+        });
+    }
+
+    /** Returns whether {@code start} announces a secret instead of a password or a token. */
+    public static boolean isAnnouncedBy(Start start) {
+        return start.user().equals(USER);
+    }
+
+    /** Returns the answer to {@code start}. */
+    public Challenge challenge(Start start, SecureRandom random) {
+        return new Challenge(
+                start.nonce() + ScramClient.nonce(random), Base64.getEncoder().encodeToString(salt), iterations);
+    }
+
+    /**
+     * Returns this side's proof of the same secret if {@code proof} is valid for one of the two, otherwise nothing.
+     *
+     * @param binding SHA-256 of this side's certificate
+     * @throws TimeoutException if a key is not derived within {@code nanos}
+     */
+    public Optional<Accepted> check(Start start, Challenge challenge, Proof proof, byte[] binding, long nanos)
+            throws TimeoutException {
+        long began = System.nanoTime();
+        String ownNonce = challenge.nonce().substring(start.nonce().length());
+        for (Key key : keys) {
+            Verifier verifier = Verifier.of(salt, iterations, key.await(nanos - (System.nanoTime() - began)));
+            Optional<Accepted> accepted =
+                    new ScramServer(verifier, USER, start.nonce(), ownNonce, binding).check(proof);
+            if (accepted.isPresent()) return accepted;
+        }
+        return Optional.empty();
+    }
+
+    private static byte[] wipe(byte[] key) {
+        Arrays.fill(key, (byte) 0);
+        return key;
+    }
+
+    /** Wipes the secrets and their keys. Nothing is proved or accepted afterwards. Idempotent. */
+    @Override
+    public void close() {
+        keys.forEach(Key::close);
+    }
+
+    @Override
+    public String toString() {
+        return "secret of the cluster " + cluster;
+    }
+}

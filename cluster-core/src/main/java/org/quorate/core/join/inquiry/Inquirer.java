@@ -1,0 +1,292 @@
+package org.quorate.core.join.inquiry;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.join.auth.ClusterSecret;
+import org.quorate.core.join.inquiry.Answer.Why;
+import org.quorate.core.join.wire.NumericAddress;
+import org.quorate.core.join.wire.Presence;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the seeds and other addresses who is there, in rounds. One thread at a time runs a round, and keeps all its
+ * deadlines. Any thread may call {@link #close}.
+ */
+public final class Inquirer implements AutoCloseable {
+    /** The time for one inquiry, and for looking up a seed. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** The maximum number of addresses in one round. */
+    public static final int MAX_ASKED = 128;
+    /** The maximum number of inquiries at a time. */
+    public static final int MAX_PARALLEL = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Inquirer.class);
+    /** The part of {@link #MAX_ASKED} that is kept for the seeds. */
+    private static final int FOR_SEEDS = 32;
+    /** Longer than the longest pause between rounds, so that they reuse their threads. */
+    private static final long IDLE_SECONDS = 40;
+
+    private final List<Lookup> seeds;
+    private final ClusterSecret secret;
+    private final Replica replica;
+    private final LocalHost host;
+    private final Duration timeout;
+    private final SecureRandom random = new SecureRandom();
+    private final ThreadPoolExecutor threads;
+    /** What the other threads have found, to be run by the round's thread. */
+    private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
+
+    private final Set<Inquiry> running = ConcurrentHashMap.newKeySet();
+    /** The number of the round that last asked an address, for the addresses of the last round. */
+    private final Map<InetSocketAddress, Long> lastAsked = new HashMap<>();
+
+    private long rounds;
+
+    /**
+     * Creates an inquirer. Starts no thread yet.
+     *
+     * @param seeds see {@link Seed#parse}
+     * @param timeout usually {@link #TIMEOUT}
+     * @param threads creates up to {@link #MAX_PARALLEL} threads, and one for each seed; they end when they are idle
+     * @throws IllegalArgumentException if a seed is invalid
+     */
+    public Inquirer(
+            List<String> seeds,
+            ClusterSecret secret,
+            Replica replica,
+            LocalHost host,
+            Duration timeout,
+            ThreadFactory threads) {
+        this.seeds = seeds.stream().map(Seed::parse).map(Lookup::new).toList();
+        this.secret = secret;
+        this.replica = replica;
+        this.host = host;
+        this.timeout = timeout;
+        this.threads = new ThreadPoolExecutor(
+                0,
+                MAX_PARALLEL + seeds.size(),
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                threads,
+                this::handOver);
+    }
+
+    /** Waits for a thread that has reported its result, or whose inquiry was aborted, but is not idle yet. */
+    private void handOver(Runnable task, ThreadPoolExecutor pool) {
+        try {
+            while (!pool.isShutdown()) if (pool.getQueue().offer(task, 100, TimeUnit.MILLISECONDS)) return;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        throw new RejectedExecutionException();
+    }
+
+    /** The lookups of one seed. At most one is under way, however long it hangs. */
+    private static final class Lookup {
+        final Seed seed;
+        List<InetAddress> found = List.of();
+        boolean isUnderWay;
+        long beganNanos;
+
+        Lookup(Seed seed) {
+            this.seed = seed;
+        }
+    }
+
+    /**
+     * Looks up the seeds anew and asks their addresses and {@code further} ones in parallel. Ignores addresses of
+     * another IP version than the replica's join address. A seed whose lookup is overdue keeps its last addresses. If
+     * there are more than {@link #MAX_ASKED} addresses, the further ones come first, and those of each kind take turns.
+     * Blocks for three timeouts at most; for one, if the seeds resolve at once and there are few addresses.
+     *
+     * @param listener receives each answer as it arrives, on the calling thread; it must not block
+     * @throws CancellationException after {@link #close}, or if the thread is interrupted
+     */
+    public Round round(Collection<InetSocketAddress> further, Consumer<Answer> listener) {
+        try {
+            for (Runnable event = events.poll(); event != null; event = events.poll()) event.run();
+            return new Asking(listener).run(further);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted during a round");
+        } catch (RejectedExecutionException closed) {
+            throw new CancellationException("the inquirer is closed");
+        } finally {
+            running.forEach(Inquiry::abort);
+            running.clear();
+        }
+    }
+
+    /** One round. */
+    private final class Asking {
+        private final Consumer<Answer> listener;
+        private final long number = ++rounds;
+        private final Presence own = replica.presence();
+        private final Set<InetSocketAddress> known = new LinkedHashSet<>();
+        private final Set<InetSocketAddress> chosen = new HashSet<>();
+        private final Deque<InetSocketAddress> waiting = new ArrayDeque<>();
+        private final List<Lookup> awaited = new ArrayList<>(seeds);
+        private final List<Round.Seed> resolved = new ArrayList<>();
+        private final List<Answer> answers = new ArrayList<>();
+
+        Asking(Consumer<Answer> listener) {
+            this.listener = listener;
+        }
+
+        Round run(Collection<InetSocketAddress> further) throws InterruptedException {
+            choose(usable(further), MAX_ASKED - FOR_SEEDS);
+            seeds.forEach(Inquirer.this::lookUp);
+            while (true) {
+                if (threads.isShutdown()) throw new RejectedExecutionException();
+                long wait = Math.min(takeSeeds(), abortOverdue());
+                while (!waiting.isEmpty() && running.size() < MAX_PARALLEL) ask(waiting.removeFirst());
+                if (running.isEmpty() && awaited.isEmpty()) break;
+                Runnable event = events.poll(wait, TimeUnit.NANOSECONDS);
+                for (; event != null; event = events.poll()) event.run();
+            }
+            lastAsked.keySet().retainAll(known);
+            List<String> order = seeds.stream().map(each -> each.seed.text()).toList();
+            resolved.sort(Comparator.comparingInt(each -> order.indexOf(each.name())));
+            return new Round(resolved, answers, known.size() - chosen.size());
+        }
+
+        /** Takes the addresses of the seeds that are resolved or overdue. Returns the nanoseconds until one is due. */
+        private long takeSeeds() {
+            long wait = timeout.toNanos();
+            for (Lookup each : List.copyOf(awaited)) {
+                long left = timeout.toNanos() - (System.nanoTime() - each.beganNanos);
+                if (each.isUnderWay && left > 0) {
+                    wait = Math.min(wait, left);
+                    continue;
+                }
+                awaited.remove(each);
+                List<InetSocketAddress> addresses = usable(each.found.stream()
+                        .map(address -> new InetSocketAddress(address, each.seed.port()))
+                        .toList());
+                resolved.add(new Round.Seed(each.seed.text(), addresses));
+                choose(addresses, FOR_SEEDS / seeds.size()); // its share, so that no seed waits for another one
+            }
+            if (awaited.isEmpty()) choose(List.copyOf(known), MAX_ASKED);
+            return wait;
+        }
+
+        private List<InetSocketAddress> usable(Collection<InetSocketAddress> addresses) {
+            boolean isIpv6 = own.join().getAddress() instanceof Inet6Address;
+            return addresses.stream()
+                    .filter(each -> !each.isUnresolved() && NumericAddress.isOfOneHost(each.getAddress()))
+                    .filter(each -> (each.getAddress() instanceof Inet6Address) == isIpv6)
+                    .distinct()
+                    .toList();
+        }
+
+        /** Chooses up to {@code most} of the addresses for this round, those that have waited longest first. */
+        private void choose(List<InetSocketAddress> addresses, int most) {
+            known.addAll(addresses);
+            int room = Math.min(most, MAX_ASKED - chosen.size());
+            List<InetSocketAddress> next = addresses.stream()
+                    .filter(each -> room > 0 && !chosen.contains(each))
+                    .sorted(Comparator.comparingLong(each -> lastAsked.getOrDefault(each, 0L)))
+                    .limit(room)
+                    .toList();
+            chosen.addAll(next);
+            waiting.addAll(next);
+            next.forEach(each -> lastAsked.put(each, number));
+        }
+
+        private void ask(InetSocketAddress address) {
+            if (address.equals(own.join())) {
+                report(new Answer.Present(address, replica.presence()));
+                return;
+            }
+            Inquiry inquiry = new Inquiry(address, secret, replica, random, timeout);
+            running.add(inquiry);
+            threads.execute(() -> {
+                Answer answer = answerOf(inquiry);
+                events.add(() -> end(inquiry, answer));
+            });
+        }
+
+        /** Ends the inquiries that are overdue. Returns the nanoseconds until the next one is. */
+        private long abortOverdue() {
+            long wait = timeout.toNanos();
+            for (Inquiry each : List.copyOf(running)) {
+                long left = each.nanosLeft();
+                if (left > 0) wait = Math.min(wait, left);
+                else end(each, each.late());
+            }
+            return wait;
+        }
+
+        private void end(Inquiry inquiry, Answer answer) {
+            if (!running.remove(inquiry)) return;
+            inquiry.abort();
+            if (!threads.isShutdown()) report(answer);
+        }
+
+        private void report(Answer answer) {
+            answers.add(answer);
+            listener.accept(answer);
+        }
+    }
+
+    private static Answer answerOf(Inquiry inquiry) {
+        try {
+            return inquiry.run();
+        } catch (RuntimeException broken) {
+            LOG.error("internal error in an inquiry", broken);
+            return inquiry.missing(Why.SILENT, "internal error of this replica; see its log");
+        }
+    }
+
+    private void lookUp(Lookup lookup) {
+        if (lookup.isUnderWay) return;
+        threads.execute(() -> {
+            List<InetAddress> found = new ArrayList<>();
+            try {
+                found.addAll(host.resolve(lookup.seed.host()));
+            } finally {
+                events.add(() -> {
+                    lookup.found = found;
+                    lookup.isUnderWay = false;
+                });
+            }
+        });
+        lookup.isUnderWay = true;
+        lookup.beganNanos = System.nanoTime();
+    }
+
+    /** Ends the present round at once, and refuses further ones. Does not block. Idempotent. */
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        running.forEach(Inquiry::abort);
+        events.add(() -> {});
+    }
+}

@@ -1,0 +1,105 @@
+package org.quorate.core.join.server;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Serves accepted connections on its own threads, within its own {@link JoinLimits}. Thread-safe. */
+final class Lane {
+    static final long END_SECONDS = 5;
+
+    private final JoinLimits limits;
+    private final JoinCounters counters;
+    private final ScheduledExecutorService timeouts;
+    private final ConnectionLimit sources;
+    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final ThreadPoolExecutor sessions;
+
+    /** Serves one connection, on a thread that may block. */
+    interface Handler {
+        void serve(Socket peer, String source, SessionTimeout timeout);
+    }
+
+    /** @param timeouts only closes sockets, so it is never late */
+    Lane(JoinLimits limits, JoinCounters counters, ScheduledExecutorService timeouts, ThreadFactory threads) {
+        this.limits = limits;
+        this.counters = counters;
+        this.timeouts = timeouts;
+        this.sources = new ConnectionLimit(limits.perSource());
+        this.sessions = new ThreadPoolExecutor(
+                limits.sessions(),
+                limits.sessions(),
+                30,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(limits.waiting()),
+                threads);
+        this.sessions.allowCoreThreadTimeOut(true);
+    }
+
+    /** Serves or closes a connection that was accepted {@code ago}. Does not block. */
+    void take(Socket peer, Duration ago, Handler handler) {
+        String source = ConnectionLimit.source(peer.getInetAddress());
+        if (!sources.begin(source, System.nanoTime())) {
+            counters.add(JoinCounter.REFUSED_BUSY);
+            close(peer);
+            return;
+        }
+        SessionTimeout timeout = new SessionTimeout(peer, timeouts, () -> sources.refund(source));
+        boolean taken = false;
+        try {
+            open.add(peer);
+            timeout.set(limits.loginTimeout().minus(ago));
+            sessions.execute(() -> run(handler, peer, source, timeout));
+            taken = true;
+            counters.add(JoinCounter.ACCEPTED);
+        } catch (RejectedExecutionException full) {
+            counters.add(JoinCounter.REFUSED_BUSY);
+        } finally {
+            if (!taken) end(peer, source, timeout); // also if no thread could be created
+        }
+    }
+
+    private void run(Handler handler, Socket peer, String source, SessionTimeout timeout) {
+        try {
+            handler.serve(peer, source, timeout);
+        } finally {
+            end(peer, source, timeout);
+        }
+    }
+
+    private void end(Socket peer, String source, SessionTimeout timeout) {
+        timeout.cancel();
+        close(peer);
+        open.remove(peer);
+        sources.end(source);
+    }
+
+    static void close(Closeable peer) {
+        try {
+            peer.close();
+        } catch (IOException gone) {
+            // closed anyway
+        }
+    }
+
+    /** Closes all connections and takes no more. */
+    void stop() {
+        sessions.shutdown();
+        open.forEach(Lane::close);
+        sessions.shutdownNow();
+    }
+
+    /** Waits up to {@link #END_SECONDS} for the sessions to end after {@link #stop}. */
+    void awaitEnd() throws InterruptedException {
+        sessions.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,81 @@
+package org.quorate.core.join.wire;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.quorate.ClusterConfig;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.NameRule;
+import org.quorate.core.json.StrictJson;
+import org.quorate.core.json.StrictJson.Malformed;
+
+/** Writes the fields of a {@link Presence}, and checks each when it reads them. */
+final class PresenceCodec {
+    private static final int CHARS = 128;
+    private static final Pattern FINGERPRINT = Pattern.compile("[0-9A-F]{2}(?::[0-9A-F]{2}){31}");
+
+    private PresenceCodec() {}
+
+    static StrictJson write(StrictJson out, Presence presence) {
+        return out.with("name", presence.name())
+                .with("key", presence.key())
+                .with("size", presence.size())
+                .with("phase", word(presence.phase()))
+                .with("cluster", presence.cluster())
+                .with("nodeId", presence.nodeId())
+                .with("writable", presence.isWritable())
+                .with("join", NumericAddress.text(presence.join()))
+                .with("link", NumericAddress.text(presence.link()))
+                .withStrings(
+                        "others",
+                        presence.others().stream().map(NumericAddress::text).toList())
+                .withStrings("abandoned", presence.abandoned());
+    }
+
+    static Presence read(StrictJson in) throws Malformed {
+        String name = in.string("name", CHARS);
+        if (NameRule.NODE.problemOf(name).isPresent()) throw invalid("name");
+        FormationPhase phase = phase(in.string("phase", CHARS));
+        boolean isEmpty = phase == FormationPhase.EMPTY;
+        List<InetSocketAddress> others = new ArrayList<>();
+        for (String each : in.strings("others", Presence.MAX_OTHERS, CHARS)) others.add(address("others", each));
+        List<String> abandoned = in.strings("abandoned", Presence.MAX_ABANDONED, CHARS);
+        for (String each : abandoned) fingerprint("abandoned", each);
+        return new Presence(
+                name,
+                fingerprint("key", in.string("key", CHARS)),
+                (int) in.number("size", 1, ClusterConfig.MAX_NODES),
+                phase,
+                isEmpty ? in.string("cluster", 0) : fingerprint("cluster", in.string("cluster", CHARS)),
+                (int) (isEmpty ? in.number("nodeId", 0, 0) : in.number("nodeId", 1, Integer.MAX_VALUE)),
+                in.isTrue("writable"),
+                address("join", in.string("join", CHARS)),
+                address("link", in.string("link", CHARS)),
+                others,
+                abandoned);
+    }
+
+    private static String word(FormationPhase phase) {
+        return phase.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static FormationPhase phase(String word) throws Malformed {
+        for (FormationPhase each : FormationPhase.values()) if (word(each).equals(word)) return each;
+        throw invalid("phase");
+    }
+
+    private static String fingerprint(String field, String text) throws Malformed {
+        if (!FINGERPRINT.matcher(text).matches()) throw invalid(field);
+        return text;
+    }
+
+    private static InetSocketAddress address(String field, String text) throws Malformed {
+        return NumericAddress.parse(text).orElseThrow(() -> invalid(field));
+    }
+
+    private static Malformed invalid(String field) {
+        return new Malformed("the field " + field + " is invalid");
+    }
+}
