@@ -17,8 +17,10 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.ConfWriter;
 import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
@@ -170,7 +172,9 @@ public final class ClusterCreation {
         clusterFiles.writeCertificate(Pem.of(certificate));
 
         progress.accept("writing the configuration");
-        clusterFiles.writeConf(CorosyncConf.parse(text, NodeFiles.CONF));
+        CorosyncConf whole = CorosyncConf.parse(text, NodeFiles.CONF);
+        if (Placeholder.isUsedBy(whole.toClusterConfig())) clusterFiles.writePhase(FormationPhase.TRIAL);
+        clusterFiles.writeConf(whole);
         removeMarker();
         return new Created(conf, Fingerprint.of(certificate));
     }
@@ -188,6 +192,7 @@ public final class ClusterCreation {
     private void undo() throws IOException {
         List<String> all = new ArrayList<>(NodeFiles.CREATED);
         Collections.reverse(all);
+        all.add(NodeFiles.PHASE);
         all.add("ca");
         all.add(NodeFiles.PENDING);
         for (String name : all) files.delete(directory.resolve(name));

@@ -8,10 +8,12 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.FormationPhase;
@@ -35,8 +37,10 @@ public final class ReplicaDirectory implements AutoCloseable {
     private final Disk disk;
     private final Clock clock;
     private final DirectoryLock lock;
+    private final boolean isTemporary;
 
-    private ReplicaDirectory(Path directory, Disk disk, Clock clock, DirectoryLock lock) {
+    private ReplicaDirectory(Path directory, Disk disk, Clock clock, DirectoryLock lock, boolean isTemporary) {
+        this.isTemporary = isTemporary;
         this.directory = directory;
         this.disk = disk;
         this.clock = clock;
@@ -46,9 +50,11 @@ public final class ReplicaDirectory implements AutoCloseable {
     /**
      * Creates the directory if it is missing, and locks it.
      *
+     * @param isTemporary whether {@link #close} deletes it
      * @throws ClusterException if it is in use, or belongs to a node that was started in another way
      */
-    public static ReplicaDirectory open(Path directory, Disk disk, Clock clock) throws IOException {
+    public static ReplicaDirectory open(Path directory, Disk disk, Clock clock, boolean isTemporary)
+            throws IOException {
         boolean isKnown = NodeFiles.isThere(directory, NodeFiles.REPLICA);
         boolean hasPhase = NodeFiles.isThere(directory, NodeFiles.PHASE);
         if (!hasPhase && NodeDirectory.at(directory).isInCluster()) throw otherMode(directory, "corosync.conf");
@@ -58,7 +64,8 @@ public final class ReplicaDirectory implements AutoCloseable {
         Ownership.checkDirectory(directory);
         Path own = directory.resolve(NodeFiles.REPLICA);
         new DurableFiles(disk).createDirectories(own);
-        return new ReplicaDirectory(directory, disk, clock, DirectoryLock.take(own.toRealPath(), directory));
+        return new ReplicaDirectory(
+                directory, disk, clock, DirectoryLock.take(own.toRealPath(), directory), isTemporary);
     }
 
     private static ClusterException otherMode(Path directory, String evidence) {
@@ -107,11 +114,6 @@ public final class ReplicaDirectory implements AutoCloseable {
         if (!mode.retainAll(most) || !Ownership.isOwn(file)) return false;
         Files.setPosixFilePermissions(file, mode);
         return true;
-    }
-
-    /** Returns the path of the directory. */
-    public Path path() {
-        return directory;
     }
 
     /** Returns what the replica remembers; empty at its first start. */
@@ -167,5 +169,9 @@ public final class ReplicaDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         lock.close();
+        if (!isTemporary || !Files.exists(directory)) return;
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) disk.delete(each);
+        }
     }
 }

@@ -5,11 +5,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.NodeId;
 import org.quorate.core.config.AddressBook;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -22,13 +25,13 @@ import org.quorate.core.system.FileProblem;
  * @param abandoned the ids of the last clusters that it has given up
  * @param addresses the join addresses at which it has last found members; they only say where to ask
  */
-public record ReplicaMemory(int joinPort, List<String> abandoned, List<InetSocketAddress> addresses) {
-    private static final int MAX_VALUES = 256;
+public record ReplicaMemory(int joinPort, List<String> abandoned, Map<NodeId, InetSocketAddress> addresses) {
+    private static final int MAX_VALUES = ClusterConfig.MAX_NODES;
     private static final int MAX_CHARS = 128;
 
     public ReplicaMemory {
         abandoned = List.copyOf(abandoned);
-        addresses = addresses.stream().limit(MAX_VALUES).toList();
+        addresses = Map.copyOf(addresses);
     }
 
     byte[] text() {
@@ -37,11 +40,18 @@ public record ReplicaMemory(int joinPort, List<String> abandoned, List<InetSocke
                 .withStrings("abandoned", abandoned)
                 .withObjects(
                         "addresses",
-                        addresses.stream()
-                                .map(each -> new StrictJson()
-                                        .with("host", each.getAddress().getHostAddress())
-                                        .with("port", each.getPort()))
-                                .toList())
+                        new TreeMap<>(addresses)
+                                .entrySet().stream()
+                                        .limit(MAX_VALUES)
+                                        .map(each -> new StrictJson()
+                                                .with("node", each.getKey().value())
+                                                .with(
+                                                        "host",
+                                                        each.getValue()
+                                                                .getAddress()
+                                                                .getHostAddress())
+                                                .with("port", each.getValue().getPort()))
+                                        .toList())
                 .text();
     }
 
@@ -57,9 +67,11 @@ public record ReplicaMemory(int joinPort, List<String> abandoned, List<InetSocke
         try {
             StrictJson in = StrictJson.parse(NodeFiles.read(directory, NodeFiles.MEMORY));
             FileFormat.check(file, in);
-            List<InetSocketAddress> addresses = new ArrayList<>();
-            for (StrictJson each : in.objects("addresses", MAX_VALUES))
-                address(each).ifPresent(addresses::add);
+            Map<NodeId, InetSocketAddress> addresses = new TreeMap<>();
+            for (StrictJson each : in.objects("addresses", MAX_VALUES)) {
+                NodeId node = NodeId.of((int) each.number("node", 1, 65_535));
+                address(each).ifPresent(address -> addresses.put(node, address));
+            }
             return Optional.of(new ReplicaMemory(port(in), in.strings("abandoned", MAX_VALUES, MAX_CHARS), addresses));
         } catch (IOException unreadable) {
             throw damaged(file, FileProblem.of(unreadable), unreadable);

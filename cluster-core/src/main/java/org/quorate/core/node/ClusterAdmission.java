@@ -16,6 +16,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
 import org.quorate.core.config.CandidateNode;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
@@ -44,8 +45,19 @@ final class ClusterAdmission implements Admission {
     private final Supplier<CompletionStage<ClusterStatus>> status;
 
     private final LocalHost host;
+    private final Supplier<Optional<FormationPhase>> phase;
 
     ClusterAdmission(ChangeService changes, Supplier<CompletionStage<ClusterStatus>> status, LocalHost host) {
+        this(changes, status, host, Optional::empty);
+    }
+
+    /** {@code phase} is asked after each admission. */
+    ClusterAdmission(
+            ChangeService changes,
+            Supplier<CompletionStage<ClusterStatus>> status,
+            LocalHost host,
+            Supplier<Optional<FormationPhase>> phase) {
+        this.phase = phase;
         this.changes = changes;
         this.status = status;
 
@@ -124,7 +136,7 @@ final class ClusterAdmission implements Admission {
                             changes.admit(again(config(), request), Pem.string(certificate), OPTIONS),
                             TIMEOUT.plus(GRACE))
                     .warnings();
-            return new Outcome.Admitted(warnings);
+            return new Outcome.Admitted(warnings, phase.get());
         } catch (ChangeException refused) {
             if (isUndecided(refused)) throw refused;
             return new Outcome.Refused(
@@ -137,6 +149,7 @@ final class ClusterAdmission implements Admission {
         Code code = switch (code(problem)) {
             case BUSY, MEMBERSHIP_CHANGED, BASE_DIFFERS -> Code.CHANGE_UNDER_WAY;
             case NOT_QUORATE, NOT_READY -> Code.NO_QUORUM;
+            case CLUSTER_FULL, NAME_IN_USE -> code(problem);
             default -> Code.CONFIGURATION;
         };
         return Problem.error(problem.node().map(NodeId::value).orElse(0), code, problem.message());

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.quorate.ClusterAdmin;
 import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
@@ -35,7 +36,13 @@ public final class EmbeddedClusterManager implements ClusterManager {
     private final NodeRuntime runtime;
     private final ClusterAdmin admin;
 
-    private EmbeddedClusterManager(NodeParts parts, ClusterAdmin admin) {
+    private final Runnable close;
+    private final Supplier<CompletableFuture<Void>> whenClosed;
+
+    private EmbeddedClusterManager(
+            NodeParts parts, ClusterAdmin admin, Runnable close, Supplier<CompletableFuture<Void>> whenClosed) {
+        this.close = close;
+        this.whenClosed = whenClosed;
         this.parts = parts;
         this.runtime = parts.runtime();
         this.admin = admin;
@@ -57,10 +64,20 @@ public final class EmbeddedClusterManager implements ClusterManager {
             ClusterAdmin admin =
                     maintenance.map(NodeMaintenance::admin).orElseGet(() -> NodeAdmin.fixed(parts.runtime()));
             done = true;
-            return new EmbeddedClusterManager(parts, admin);
+            return new EmbeddedClusterManager(parts, admin, parts::close, parts.runtime()::whenClosed);
         } finally {
             if (!done) parts.close();
         }
+    }
+
+    /** Returns the same node with an owner that closes it, and that has more to release when it has stopped. */
+    EmbeddedClusterManager endedBy(Runnable ownersClose, Supplier<CompletableFuture<Void>> ownersEnd) {
+        return new EmbeddedClusterManager(parts, admin, ownersClose, ownersEnd);
+    }
+
+    /** Whether its replica of the store had data at the start. */
+    boolean hadData() {
+        return parts.store().hadData();
     }
 
     /** Returns the runtime of this node. */
@@ -165,7 +182,7 @@ public final class EmbeddedClusterManager implements ClusterManager {
 
     @Override
     public CompletableFuture<Void> whenClosed() {
-        return runtime.whenClosed();
+        return whenClosed.get();
     }
 
     @Override
@@ -175,6 +192,6 @@ public final class EmbeddedClusterManager implements ClusterManager {
 
     @Override
     public void close() {
-        parts.close();
+        close.run();
     }
 }

@@ -21,6 +21,7 @@ import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.formation.FormationRules;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
@@ -29,6 +30,7 @@ import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
 import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
@@ -45,7 +47,8 @@ final class MemberServices implements AutoCloseable {
     private final ClusterProbes probes;
     private final PasswordFile password;
     private final TokenFile tokens;
-    private final @Nullable JoinServer joinPort;
+    private final @Nullable AutoCloseable joinPort;
+    private final Optional<FormedMember> formed;
     private final NodeEnvironment environment;
 
     private MemberServices(
@@ -53,7 +56,8 @@ final class MemberServices implements AutoCloseable {
             ClusterProbes probes,
             PasswordFile password,
             TokenFile tokens,
-            @Nullable JoinServer joinPort,
+            @Nullable AutoCloseable joinPort,
+            Optional<FormedMember> formed,
             NodeEnvironment environment) {
         this.environment = environment;
         this.changes = changes;
@@ -61,6 +65,7 @@ final class MemberServices implements AutoCloseable {
         this.password = password;
         this.tokens = tokens;
         this.joinPort = joinPort;
+        this.formed = formed;
     }
 
     /**
@@ -68,22 +73,26 @@ final class MemberServices implements AutoCloseable {
      *
      * @param node the running node
      * @param stored its files
+     * @param formed empty unless the node was started by formation
      * @param removed called once if the other members have removed this node
      * @throws ClusterException if the directory is damaged
      */
     static MemberServices begin(
-            NodeParts node, StoredNode stored, NodeEnvironment environment, Consumer<String> removed) {
+            NodeParts node,
+            StoredNode stored,
+            NodeEnvironment environment,
+            Optional<FormedMember> formed,
+            Consumer<String> removed) {
         NodeRuntime runtime = node.runtime();
         Path dataDir = environment.dataDir();
         LocalHost host = environment.host();
         Clock clock = environment.clock();
-        InetSocketAddress where = environment.joinAddress(stored.entry());
         SecureRandom random = new SecureRandom();
         Disk disk = disk(dataDir);
         PasswordFile password = new PasswordFile(dataDir, disk, random);
         TokenFile tokens = new TokenFile(dataDir, disk, clock, random);
         ChangeService changes = new ChangeService(
-                new NodeCluster(node),
+                new NodeCluster(node, formed.map(FormedMember::rules).orElse(ChangeRules.NONE)),
                 Optional.of(runtime.probes()).filter(ProbingNode::canProbe),
                 dataDir,
                 host,
@@ -92,17 +101,20 @@ final class MemberServices implements AutoCloseable {
                 random,
                 removed);
         ClusterProbes probes = null;
-        JoinServer joinPort = null;
+        AutoCloseable joinPort = null;
         boolean done = false;
         try {
             probes = new ClusterProbes(runtime::joinRequestGroup, stored.self(), runtime.probes());
-            ClusterAdmission admission = new ClusterAdmission(changes, runtime::status, host);
+            ClusterAdmission admission = new ClusterAdmission(
+                    changes, runtime::status, host, () -> formed.map(FormedMember::phaseOfAdmitted));
             JoinMember member = new JoinMember(
                     dataDir, host, admission, Optional.of(probes), password, tokens, disk, clock, random);
-            if (stored.directory().hasCertificate()) joinPort = open(member, where, stored);
+            if (formed.isPresent()) joinPort = formed.get().serve(member);
+            else if (stored.directory().hasCertificate())
+                joinPort = open(member, environment.joinAddress(stored.entry()), stored);
             changes.publishRenewedCertificate();
             done = true;
-            return new MemberServices(changes, probes, password, tokens, joinPort, environment);
+            return new MemberServices(changes, probes, password, tokens, joinPort, formed, environment);
         } finally {
             if (!done) closeAll(joinPort, probes, changes);
         }
@@ -132,7 +144,18 @@ final class MemberServices implements AutoCloseable {
         }
     }
 
+    private void checkTakesCredentials(String what) {
+        if (formed.isPresent())
+            throw FormationRules.refusal(what, "a replica joins by itself; start it with the same settings and secret");
+    }
+
+    /** Throws if the cluster was made by formation. */
+    void checkTakesDevice() {
+        if (formed.isPresent()) throw FormationRules.refusal("quorum device", "run three replicas instead");
+    }
+
     JoinInfo joinInfo() {
+        checkTakesCredentials("join information");
         return NodeDirectory.at(environment.dataDir()).joinInfo(environment.host());
     }
 
@@ -160,11 +183,14 @@ final class MemberServices implements AutoCloseable {
 
     /** Returns the join port's counters. */
     Map<String, Long> counters() {
-        return joinPort == null ? Map.of() : joinPort.counters();
+        return joinPort instanceof JoinServer own
+                ? own.counters()
+                : formed.map(FormedMember::counters).orElse(Map.of());
     }
 
     /** Creates a token for a new machine, or for one that replaces the node {@code replaced}. */
     String createToken(Duration validity, String replaced) {
+        checkTakesCredentials("tokens");
         if (!replaced.isEmpty()) checkListed(replaced);
         try (JoinToken token = tokens.issue(validity, replaced)) {
             return token.text();
@@ -182,6 +208,7 @@ final class MemberServices implements AutoCloseable {
     }
 
     void setPassword(char[] secret) {
+        checkTakesCredentials("join password");
         if (secret.length == 0) password.clear();
         else password.set(secret);
     }

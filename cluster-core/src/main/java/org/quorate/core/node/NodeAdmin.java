@@ -159,7 +159,10 @@ final class NodeAdmin implements ClusterAdmin {
 
     @Override
     public CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device) {
-        return future(() -> new DeviceSetup(node, services.get(), device, options).run());
+        return future(() -> {
+            services.get().checkTakesDevice();
+            return new DeviceSetup(node, services.get(), device, options).run();
+        });
     }
 
     @Override

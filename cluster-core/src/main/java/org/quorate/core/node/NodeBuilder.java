@@ -22,6 +22,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
+import org.quorate.Formation;
 import org.quorate.Heuristics;
 import org.quorate.JoinInfo;
 import org.quorate.JoinRequest;
@@ -34,6 +35,8 @@ import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
 import org.quorate.core.node.NodePreparation.Ready;
@@ -69,6 +72,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private @Nullable String newCluster;
     private int tokenCoefficientMillis = InitialConf.TOKEN_COEFFICIENT_MILLIS;
     private @Nullable JoinRequest request;
+    private @Nullable Formation formation;
+    private int secretIterations = PasswordFile.ITERATIONS;
     private @Nullable Function<FixedConfig, NodeSettings> config;
     private final List<ClusterListener> listeners = new ArrayList<>();
     private RuntimeOptions options;
@@ -154,6 +159,18 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder formation(Formation replicas) {
+        this.formation = replicas.requireComplete();
+        return this;
+    }
+
+    /** Lets tests hash the secret of a formation at less cost. All replicas need the same number. */
+    NodeBuilder secretIterations(int iterations) {
+        this.secretIterations = iterations;
+        return this;
+    }
+
+    @Override
     public NodeBuilder config(ClusterConfig clusterConfig, ClusterKey key) {
         this.config = fixed -> fixed.settings(clusterConfig, key);
         return this;
@@ -233,8 +250,32 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private ClusterManager startHere(BooleanSupplier isCancelled) {
         AddressWait wait = new AddressWait(host, addressTimeout, progress, isCancelled);
         Function<FixedConfig, NodeSettings> fixed = config;
-        EmbeddedClusterManager node = fixed != null ? startFixed(fixed, wait) : startStored(wait);
+        EmbeddedClusterManager node;
+        if (formation != null) node = startReplica(formation, wait, isCancelled);
+        else {
+            if (dataDir != null) ReplicaDirectory.checkIsNone(dataDir);
+            node = fixed != null ? startFixed(fixed, wait) : startStored(wait);
+        }
         listeners.forEach(node::addListener);
+        return node;
+    }
+
+    private EmbeddedClusterManager startReplica(Formation replicas, AddressWait wait, BooleanSupplier isCancelled) {
+        if (config != null || newCluster != null || request != null)
+            throw new IllegalStateException("formation creates or joins the cluster by itself; use either formation, or"
+                    + " config, createIfAbsent or joinIfAbsent");
+        if (nodeId.isPresent() || votes.isPresent() || links.stream().anyMatch(link -> link.number() != 0))
+            throw new IllegalStateException("a replica gets its id from the cluster, and has one vote and link 0 only;"
+                    + " remove nodeId, votes and the other links");
+        if (dataDir == null && !replicas.isDisposable())
+            throw new IllegalStateException("a replica needs a data directory that outlives it; set it with dataDir,"
+                    + " or make the formation disposable");
+        wait.forOneOf(links.stream().map(Link::address).toList());
+        NodeEnvironment environment = environment(dataDir != null ? dataDir : ReplicaStart.temporaryDirectory());
+        EmbeddedClusterManager node = new ReplicaStart(
+                        replicas, environment, dataDir == null, options, leases, secretIterations)
+                .run(progress, isCancelled);
+        if (!node.hadData()) awaitData(node, FIRST_DATA, FIRST_DATA);
         return node;
     }
 
@@ -272,10 +313,10 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 environment.dataDir(), ready.isJoined() ? environment.votes().orElse(1) : 0);
         try {
             NodeParts parts = NodeParts.build(settings, options, leases, clock);
-            EmbeddedClusterManager node =
-                    EmbeddedClusterManager.start(parts, Optional.of(new NodeMaintenance(environment, stored, parts)));
+            EmbeddedClusterManager node = EmbeddedClusterManager.start(
+                    parts, Optional.of(new NodeMaintenance(environment, stored, parts, Optional.empty())));
             if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
-            else if (!parts.store().hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
+            else if (!node.hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
             return node;
         } finally {
             settings.wipeKey();
@@ -321,8 +362,12 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (newCluster != null && request != null)
             throw new IllegalStateException("a node cannot create one cluster and join another; use either"
                     + " createIfAbsent or joinIfAbsent");
+        return environment(dataDir);
+    }
+
+    private NodeEnvironment environment(Path directory) {
         return new NodeEnvironment(
-                dataDir,
+                directory,
                 nodeName,
                 nodeId,
                 votes,
@@ -351,7 +396,10 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     private NodeSetup prepareHere() {
+        if (formation != null)
+            throw new IllegalStateException("a replica finds its cluster when it starts, and needs no preparation");
         NodeEnvironment environment = environment();
+        if (request == null || !request.isForced()) ReplicaDirectory.checkIsNone(environment.dataDir());
         Ready ready = prepared(environment);
         StoredNode node = ready.node();
         List<String> warnings = new ArrayList<>(ready.warnings());

@@ -26,6 +26,7 @@ import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.View;
 import org.quorate.core.reconfig.ChangeCluster;
+import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.runtime.Membership;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.store.tree.Tree;
@@ -40,11 +41,17 @@ public final class NodeCluster implements ChangeCluster {
     private final Membership membership;
     private final ClusterStore store;
     private final int self;
+    private final ChangeRules rules;
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private @Nullable RequestGroup group;
 
     /** The node has been started, but may not have its first view yet. */
     public NodeCluster(NodeParts parts) {
+        this(parts, ChangeRules.NONE);
+    }
+
+    NodeCluster(NodeParts parts, ChangeRules rules) {
+        this.rules = rules;
         this.parts = parts;
         this.node = parts.runtime();
         this.membership = node.membership();
@@ -78,6 +85,11 @@ public final class NodeCluster implements ChangeCluster {
     public void close() {
         registrations.forEach(Registration::close);
         if (group != null) group.close();
+    }
+
+    @Override
+    public ChangeRules rules() {
+        return rules;
     }
 
     @Override

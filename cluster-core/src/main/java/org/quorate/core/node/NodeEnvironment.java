@@ -44,6 +44,12 @@ record NodeEnvironment(
     /** An address or host name and a TCP port; port 0 selects any free one. */
     record JoinAddress(String host, int port) {}
 
+    /** Returns a copy with another node name. */
+    NodeEnvironment named(String name) {
+        return new NodeEnvironment(
+                dataDir, name, nodeId, votes, tokenCoefficientMillis, links, joinAddress, host, clock);
+    }
+
     /** Returns options for a cluster with this node as its only member. */
     CreateOptions newCluster(String clusterName) {
         CreateOptions options = CreateOptions.of(clusterName)

@@ -2,6 +2,7 @@ package org.quorate.core.node;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -39,6 +40,7 @@ final class NodeMaintenance implements NodeService {
     private final NodeParts parts;
     private final NodeRuntime runtime;
     private final NodeAdmin admin;
+    private final Optional<FormedMember> formed;
     private volatile @Nullable MemberServices services;
     private final AtomicBoolean leaving = new AtomicBoolean();
     private final Semaphore outdated = new Semaphore(0);
@@ -48,7 +50,8 @@ final class NodeMaintenance implements NodeService {
     private volatile boolean closed;
     private volatile @Nullable Thread catchUpThread;
 
-    NodeMaintenance(NodeEnvironment environment, StoredNode node, NodeParts parts) {
+    NodeMaintenance(NodeEnvironment environment, StoredNode node, NodeParts parts, Optional<FormedMember> formed) {
+        this.formed = formed;
         this.environment = environment;
         this.node = node;
         this.parts = parts;
@@ -60,10 +63,11 @@ final class NodeMaintenance implements NodeService {
     void begin() {
         if (isStopped()) return;
         try {
-            MemberServices begun = MemberServices.begin(parts, node, environment, this::removed);
+            MemberServices begun = MemberServices.begin(parts, node, environment, formed, this::removed);
             services = begun;
             if (closed) begun.close(); // the node has failed meanwhile
         } catch (ClusterException refused) {
+            if (formed.isPresent()) throw refused; // formation cannot do without them
             LOG.warn(
                     "node {} does not accept joining nodes or configuration changes: {}",
                     node.name(),
@@ -71,7 +75,7 @@ final class NodeMaintenance implements NodeService {
         }
     }
 
-    private MemberServices services() {
+    MemberServices services() {
         if (closed) throw new ClusterException(Code.CLOSED, "node " + node.name() + " has stopped");
         MemberServices present = services;
         if (present != null) return present;
@@ -97,6 +101,14 @@ final class NodeMaintenance implements NodeService {
         return new LeaveOperation(parts, node.name(), environment, options, this::stay).begin(changes);
     }
 
+    /** Lets the other members remove this node, which goes on running until it is closed. */
+    CompletableFuture<ChangeReport> withdraw(ChangeOptions options) {
+        leaving.set(true);
+        return services().changes().leave(options).whenComplete((left, refused) -> {
+            if (refused != null) stay();
+        });
+    }
+
     /** Continues after a failed attempt to leave the cluster, unless the other members have removed this node. */
     private void stay() {
         leaving.set(false);
@@ -108,7 +120,7 @@ final class NodeMaintenance implements NodeService {
      * without quorum: they may have started or become reachable after this node started.
      */
     void beginCatchUp() {
-        if (!environment.canCatchUp()) return;
+        if (formed.isEmpty() && !environment.canCatchUp()) return;
         ServiceLoop loop =
                 new ServiceLoop("the configuration check of node " + node.name(), () -> closed || isStopped());
         Thread asking = OwnThread.newThread(
@@ -116,7 +128,7 @@ final class NodeMaintenance implements NodeService {
                 () -> loop.run(() -> {
                     boolean isOutdated = outdated.tryAcquire(CATCH_UP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
                     try {
-                        if ((isOutdated || isAlone()) && environment.catchUp().renew()) runtime.reloadHere();
+                        if (renew(isOutdated)) runtime.reloadHere();
                     } catch (ClusterException refused) {
                         if (refused.code() != Code.REMOVED) throw refused;
                         runtime.stop(refused);
@@ -125,6 +137,12 @@ final class NodeMaintenance implements NodeService {
         asking.start();
         catchUpThread = asking;
         if (closed) asking.interrupt();
+    }
+
+    /** Formation itself fetches the configuration for a node that is alone. */
+    private boolean renew(boolean isOutdated) {
+        if (formed.isPresent()) return isOutdated && formed.get().renew();
+        return (isOutdated || isAlone()) && environment.catchUp().renew();
     }
 
     @Override
@@ -149,8 +167,9 @@ final class NodeMaintenance implements NodeService {
         if (!leaving.get())
             OwnThread.start(OwnThread.name(node.self(), "removed"), () -> {
                 retire();
-                runtime.stop(
-                        new ClusterException(Code.REMOVED, why + ConfigCatchUp.removedAdvice(environment.dataDir())));
+                runtime.stop(new ClusterException(
+                        Code.REMOVED,
+                        why + (formed.isPresent() ? "" : ConfigCatchUp.removedAdvice(environment.dataDir()))));
             });
     }
 

@@ -60,6 +60,17 @@ public record NodeParts(NodeRuntime runtime, StoreService store, LeaseService le
         runtime.close();
     }
 
+    /** Stops the holders of locks and frees their locks, while the node stays in the ring. Not in a callback. */
+    void giveBackLocks() {
+        if (runtime.state() != NodeState.MEMBER) return;
+        try {
+            if (leases.hasDeclaredStopTime()) leases.stopHolders();
+            leases.close();
+        } catch (RuntimeException | Error fault) {
+            LOG.warn("node {}: could not release a resource", runtime.id(), fault);
+        }
+    }
+
     private boolean closeOnOwnThread() {
         try {
             OwnThread.start(OwnThread.name(runtime.id(), "close"), this::close);

@@ -124,6 +124,13 @@ public final class StoreService implements NodeService {
         return hadData;
     }
 
+    /** Returns the state of the replica. Completes on the event loop, so no listener delays it; add no stages. */
+    public CompletableFuture<StoreStatus> statusNow() {
+        CompletableFuture<StoreStatus> status = new CompletableFuture<>();
+        group.loop().execute(() -> status.complete(replica.status()));
+        return status;
+    }
+
     /** Returns the store for the application. */
     public ClusterStore forApplication() {
         return new StoreHandle(history, requests, watches, admin, false, ClusterStore.DEFAULT_TIMEOUT);

@@ -1,0 +1,111 @@
+package org.quorate.core.formation;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.quorate.ClusterException;
+import org.quorate.core.formation.engine.FormationEffect;
+import org.quorate.core.formation.engine.FormationEngine;
+import org.quorate.core.formation.engine.FormationInput;
+import org.quorate.core.formation.engine.Task;
+import org.quorate.core.system.FileProblem;
+import org.quorate.core.system.OwnThread;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the engine of formation on one thread, and its tasks on others. Thread-safe. */
+public final class FormationLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(FormationLoop.class);
+
+    /** Beyond it, inquiries of others are not passed on; they come again. Each other input answers an effect or a change. */
+    private static final int MAX_WAITING = 1024;
+
+    /** The engine has at most one task of each kind under way; a thread that has just finished one may not be idle yet. */
+    private static final int MAX_THREADS = 64;
+
+    private static final long END_SECONDS = 5;
+
+    private final FormationEngine engine;
+    private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+    private final List<FormationEffect> effects = new ArrayList<>();
+    private final ExecutorService tasks = new ThreadPoolExecutor(
+            0,
+            MAX_THREADS,
+            40,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            OwnThread.numbered("cluster-formation-task"));
+
+    private final long beganNanos = System.nanoTime();
+    private volatile boolean isOver;
+
+    public FormationLoop(FormationEngine engine) {
+        this.engine = engine;
+    }
+
+    private long nowNanos() {
+        return System.nanoTime() - beganNanos;
+    }
+
+    /** Passes an input to the engine, after all earlier ones. Never blocks. */
+    public void submit(FormationInput input) {
+        if (isOver || (input instanceof FormationInput.Asked && waiting.size() >= MAX_WAITING)) return;
+        waiting.add(() -> engine.step(nowNanos(), input, effects::add));
+    }
+
+    /** Runs on the calling thread until {@link #end}. If an effect throws, no later one is carried out. */
+    public void run(FormationEffect.Host host) throws InterruptedException {
+        while (!isOver) {
+            Runnable step = waiting.poll(engine.deadlineNanos() - nowNanos(), TimeUnit.NANOSECONDS);
+            if (step != null) step.run();
+            engine.tick(nowNanos(), effects::add);
+            for (FormationEffect each : effects) if (!isOver) each.applyTo(host);
+            effects.clear();
+        }
+    }
+
+    /** Runs {@code work} in the background, and passes on its result or its failure. */
+    public void begin(Task task, Callable<FormationInput> work) {
+        begin(work, failure -> new FormationInput.Failed(task, messageOf(failure)));
+    }
+
+    /** Runs {@code work} in the background, and passes on its result or what {@code failed} makes of its failure. */
+    public void begin(Callable<FormationInput> work, Function<Throwable, FormationInput> failed) {
+        tasks.execute(() -> {
+            try {
+                submit(work.call());
+            } catch (Throwable failure) {
+                if (!isOver && !(failure instanceof ClusterException || failure instanceof IOException))
+                    LOG.error("internal error in formation", failure);
+                submit(failed.apply(failure));
+            }
+        });
+    }
+
+    /** Returns a failure as a phrase for users. */
+    public static String messageOf(Throwable failure) {
+        if (failure instanceof IOException disk) return FileProblem.withFile(disk);
+        return failure instanceof ClusterException ? String.valueOf(failure.getMessage()) : failure.toString();
+    }
+
+    /** Makes {@link #run} return. */
+    public void end() {
+        isOver = true;
+        waiting.add(() -> {});
+    }
+
+    /** Interrupts the tasks and waits for them, at most 5 s. Each of them leaves the files whole or is undone later. */
+    public void endTasks() throws InterruptedException {
+        end();
+        tasks.shutdownNow();
+        if (!tasks.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) LOG.warn("a task of formation has not ended yet");
+    }
+}

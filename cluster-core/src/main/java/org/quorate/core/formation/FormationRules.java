@@ -1,0 +1,107 @@
+package org.quorate.core.formation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.ClusterException;
+import org.quorate.NodeConfig;
+import org.quorate.NodeId;
+import org.quorate.StoreReplica;
+import org.quorate.core.config.ConfEdit;
+import org.quorate.core.config.Problem;
+import org.quorate.core.files.Roster;
+import org.quorate.core.files.StoredConfig;
+import org.quorate.core.formation.engine.ListedNode;
+import org.quorate.core.formation.engine.MembershipRules;
+import org.quorate.core.formation.engine.NodeState;
+import org.quorate.core.formation.engine.Outcome;
+import org.quorate.core.reconfig.ChangeRules;
+
+/** What a cluster made by formation allows in a change of its configuration. Thread-safe. */
+public final class FormationRules implements ChangeRules {
+    private final int size;
+    private final Supplier<NodeState> state;
+    private volatile int floor;
+
+    /** {@code state} returns the node as it is now, with the outcome {@code FORMED} if it has ever known that. */
+    public FormationRules(int size, Supplier<NodeState> state) {
+        this.size = size;
+        this.state = state;
+        this.floor = size;
+    }
+
+    /** Returns the nodes of a configuration. */
+    public static List<ListedNode> listed(StoredConfig config) {
+        return config.settings().nodes().stream()
+                .map(node -> {
+                    Roster.Entry entry = config.roster().nodes().get(node.id().value());
+                    return new ListedNode(node.id(), node.name(), entry == null ? "" : entry.key());
+                })
+                .toList();
+    }
+
+    /** Returns the error for {@code what}, which such a cluster does without, for this reason. */
+    public static ClusterException refusal(String what, String why) {
+        return new ClusterException(ClusterException.Code.REFUSED, message(what, why));
+    }
+
+    private static String message(String what, String why) {
+        return "a cluster made by formation has no " + what + ": " + why;
+    }
+
+    /** Sets how many voters have to stay when a node departs: the greatest size that a member has. */
+    public void setFloor(int voters) {
+        floor = Math.max(size, voters);
+    }
+
+    @Override
+    public Optional<Problem> ofEdit(ConfEdit edit) {
+        if (edit instanceof ConfEdit.AddLink
+                || edit instanceof ConfEdit.ChangeLink
+                || edit instanceof ConfEdit.RemoveLink
+                || edit instanceof ConfEdit.LinkPriority)
+            return refused("links to change", "each replica has one link, and finds its address at each start");
+        if (edit instanceof ConfEdit.Votes)
+            return refused("votes to change", "each replica has one; change the number of replicas instead");
+        if (edit instanceof ConfEdit.TwoNode on && on.on())
+            return refused("two-node mode", "both halves would go on after a split; run three replicas instead");
+        if (edit instanceof ConfEdit.AddDevice) return refused("quorum device", "run three replicas instead");
+        return Optional.empty();
+    }
+
+    private static Optional<Problem> refused(String what, String why) {
+        return Optional.of(Problem.error(Problem.Code.EDIT_REFUSED, message(what, why)));
+    }
+
+    @Override
+    public Optional<Problem> ofAdmission(StoredConfig before, String name, String key) {
+        NodeState now = state.get();
+        if (now.outcome() == Outcome.ABANDONED)
+            return Optional.of(Problem.error(Problem.Code.CLUSTER_FULL, "this cluster on trial was given up"));
+        return switch (MembershipRules.admit(
+                now.outcome() == Outcome.FORMED, size, listed(before), now.view(), name, key)) {
+            case ADD, KEEP, REPLACE -> Optional.empty();
+            case FULL ->
+                Optional.of(Problem.error(
+                        Problem.Code.CLUSTER_FULL,
+                        "this cluster is on trial, and has no place for " + name + " until it is formed"));
+            case NAME_ONLINE -> Optional.of(Problem.error(Problem.Code.NAME_IN_USE, "node " + name + " is online"));
+        };
+    }
+
+    @Override
+    public Optional<Problem> ofDeparture(StoredConfig before, int node) {
+        List<NodeId> voters = state.get().replicas().stream()
+                .filter(StoreReplica::isVoter)
+                .map(StoreReplica::node)
+                .toList();
+        List<NodeId> listed =
+                before.settings().nodes().stream().map(NodeConfig::id).toList();
+        int least = floor;
+        if (MembershipRules.keepsFloor(least, listed, voters, NodeId.of(node))) return Optional.empty();
+        return Optional.of(Problem.error(
+                Problem.Code.EDIT_REFUSED,
+                "fewer than " + least + " voters would remain, which is the size of the cluster; start another replica"
+                        + " first, or stop this one and run 'quorate delnode' on another"));
+    }
+}

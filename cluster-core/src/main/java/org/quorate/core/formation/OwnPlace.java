@@ -1,0 +1,200 @@
+package org.quorate.core.formation;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Formation.Seed;
+import org.quorate.IpVersion;
+import org.quorate.JoinRequest;
+import org.quorate.Link;
+import org.quorate.core.config.AddressBook;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.NameRule;
+import org.quorate.core.files.OwnAddresses;
+
+/**
+ * Where a replica can be reached.
+ *
+ * @param suffix tells its name from those of other replicas on this host; empty if there are none
+ * @param bind what its join port is bound to; port 0 for any
+ * @param address where others reach its join port
+ * @param link the address of its UDP port; port 0 for the one after the join port
+ */
+public record OwnPlace(String suffix, InetSocketAddress bind, InetAddress address, InetSocketAddress link) {
+    private static final int MAX_PORT = 65_535;
+
+    /**
+     * Returns the places to try, in order. May block on name resolution.
+     *
+     * @param join the join address that the application has set, unresolved
+     * @param formerPort the replica's last join port; 0 if it is new
+     * @throws ClusterException with {@link Code#ADDRESS_NOT_LOCAL} if this host has no suitable address
+     */
+    public static List<OwnPlace> candidates(
+            List<Seed> seeds, Optional<InetSocketAddress> join, Optional<Link> link, int formerPort, LocalHost host) {
+        return new Search(seeds, link, host).places(join, formerPort);
+    }
+
+    /** Returns the name of a new node here, if the application has set none. */
+    public String name(LocalHost host) {
+        if (suffix.isEmpty())
+            OwnAddresses.nameProblem("", host).ifPresent(problem -> {
+                throw new ClusterException(Code.NAME_INVALID, problem);
+            });
+        String name = OwnAddresses.nodeName("", host);
+        int most = NameRule.NODE.maxChars() - suffix.length();
+        return NameRule.NODE.checked(name.substring(0, Math.min(name.length(), most)) + suffix);
+    }
+
+    /** Returns the UDP address beside the join port with this number. */
+    public InetSocketAddress linkBeside(int joinPort) {
+        if (link.getPort() != 0) return link;
+        if (joinPort == MAX_PORT)
+            throw new ClusterException(
+                    Code.CONFIGURATION_INVALID,
+                    "the UDP port is the join port plus one, so the join port cannot be 65535; choose a lower one");
+        return new InetSocketAddress(link.getAddress(), joinPort + 1);
+    }
+
+    private static final class Search {
+        private final List<Seed> seeds;
+        private final Optional<Link> link;
+        private final LocalHost host;
+        private final AddressBook book;
+
+        Search(List<Seed> seeds, Optional<Link> link, LocalHost host) {
+            this.seeds = seeds;
+            this.link = link;
+            this.host = host;
+            this.book = new AddressBook(IpVersion.IPV4_6, host::resolve);
+        }
+
+        List<OwnPlace> places(Optional<InetSocketAddress> join, int formerPort) {
+            Optional<InetAddress> ofLink = link.map(it -> given(it.address(), "link 0"));
+            List<InetSocketAddress> here = seedsHere();
+            if (join.isPresent()) {
+                InetSocketAddress bind = new InetSocketAddress(
+                        given(join.get().getHostString(), "the join port"),
+                        join.get().getPort());
+                InetAddress own =
+                        bind.getAddress().isAnyLocalAddress() ? ofLink.orElseGet(this::own) : bind.getAddress();
+                InetSocketAddress reached = new InetSocketAddress(own, bind.getPort());
+                boolean hasNeighbours = bind.getPort() != 0 && here.stream().anyMatch(each -> !each.equals(reached));
+                return List.of(place(hasNeighbours ? suffix(reached, here) : "", bind, own, ofLink));
+            }
+            List<InetSocketAddress> usable = here.stream()
+                    .filter(each -> ofLink.map(each.getAddress()::equals).orElse(true))
+                    .sorted(Comparator.comparing(each -> each.getPort() != formerPort))
+                    .toList();
+            if (usable.isEmpty()) {
+                InetAddress own = ofLink.orElseGet(this::own);
+                return List.of(place("", new InetSocketAddress(own, usualPort()), own, ofLink));
+            }
+            return usable.stream()
+                    .map(each -> place(here.size() > 1 ? suffix(each, here) : "", each, each.getAddress(), ofLink))
+                    .toList();
+        }
+
+        private OwnPlace place(String suffix, InetSocketAddress bind, InetAddress own, Optional<InetAddress> ofLink) {
+            InetAddress udp = ofLink.orElse(own);
+            if (udp.isAnyLocalAddress())
+                throw new ClusterException(
+                        Code.ADDRESS_NOT_LOCAL,
+                        "link 0 needs the address at which the others reach this node, not " + udp.getHostAddress()
+                                + "; this host has " + listed());
+            return new OwnPlace(
+                    suffix,
+                    bind,
+                    own,
+                    new InetSocketAddress(udp, link.map(Link::port).orElse(0)));
+        }
+
+        private static String suffix(InetSocketAddress own, List<InetSocketAddress> here) {
+            byte[] bytes = own.getAddress().getAddress();
+            boolean isPortShared = here.stream().anyMatch(each -> each.getPort() == own.getPort() && !each.equals(own));
+            return (isPortShared ? "-" + Byte.toUnsignedInt(bytes[bytes.length - 1]) : "") + "-" + own.getPort();
+        }
+
+        /**
+         * Returns the seeds that mean this host. Names are looked up only if the port depends on it: the name of a
+         * service stands for all replicas, and may have no record yet.
+         */
+        private List<InetSocketAddress> seedsHere() {
+            boolean hasSeveralPorts = seeds.stream().map(Seed::port).distinct().count() > 1;
+            List<InetSocketAddress> here = new ArrayList<>();
+            int found = 0;
+            for (Seed seed : seeds) {
+                if (!hasSeveralPorts
+                        && !AddressBook.isDigits(seed.host())
+                        && !seed.host().equals("localhost")) continue;
+                Optional<InetAddress> address = book.find(seed.host()).filter(this::isLocal);
+                if (address.isEmpty()) continue;
+                here.add(new InetSocketAddress(address.get(), seed.port()));
+                found++;
+            }
+            if (found == seeds.size()) return here.stream().distinct().toList();
+            // other hosts cannot reach a loopback address, to which some systems resolve their own name
+            return here.stream()
+                    .map(each ->
+                            each.getAddress().isLoopbackAddress() ? new InetSocketAddress(own(), each.getPort()) : each)
+                    .distinct()
+                    .toList();
+        }
+
+        private int usualPort() {
+            List<Integer> ports = seeds.stream().map(Seed::port).distinct().toList();
+            return ports.size() == 1 ? ports.get(0) : JoinRequest.DEFAULT_PORT;
+        }
+
+        /** Returns the address of the host name, or else the one that leads to a seed, or else the only one. */
+        private InetAddress own() {
+            if (seeds.isEmpty()) return InetAddress.getLoopbackAddress();
+            String name = host.hostName();
+            List<InetAddress> all =
+                    host.addresses().stream().filter(Search::isRoutable).toList();
+            return Optional.of(name)
+                    .filter(it -> !it.isEmpty())
+                    .flatMap(book::find)
+                    .filter(all::contains)
+                    .or(() -> seeds.stream()
+                            .flatMap(seed -> book.find(seed.host()).flatMap(host::sourceTo).stream())
+                            .filter(each -> all.contains(each) || all.isEmpty())
+                            .findFirst())
+                    .or(() -> all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty())
+                    .orElseThrow(() -> new ClusterException(
+                            Code.ADDRESS_NOT_LOCAL,
+                            "neither the host name " + name + " nor the seeds tell at which address the other replicas"
+                                    + " reach this one; give the address of link 0: this host has " + listed()));
+        }
+
+        private static boolean isRoutable(InetAddress address) {
+            return !address.isLoopbackAddress() && !address.isLinkLocalAddress();
+        }
+
+        private InetAddress given(String address, String what) {
+            return book.find(address)
+                    .filter(each -> each.isAnyLocalAddress() || isLocal(each))
+                    .orElseThrow(() -> new ClusterException(
+                            Code.ADDRESS_NOT_LOCAL,
+                            what + " has the address " + address + ", which is not one of this host; it has "
+                                    + listed()));
+        }
+
+        private boolean isLocal(InetAddress address) {
+            return address.isLoopbackAddress() || host.addresses().contains(address);
+        }
+
+        private String listed() {
+            return host.addresses().stream()
+                    .map(InetAddress::getHostAddress)
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package org.quorate.core.node;
+
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterListener;
+import org.quorate.ClusterStore;
+import org.quorate.Quorum;
+import org.quorate.Registration;
+import org.quorate.View;
+import org.quorate.core.formation.FormationRules;
+import org.quorate.core.formation.engine.FormationInput;
+import org.quorate.core.formation.engine.ListedNode;
+import org.quorate.core.formation.engine.NodeState;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.ServiceLoop;
+
+/** Tells the engine of formation each change of a running node, from a thread of its own. Thread-safe. */
+final class NodeObserver implements AutoCloseable {
+    /** After an event, its consequences are looked for at growing intervals. */
+    private static final long FIRST_MILLIS = 10;
+
+    private static final long LONGEST_MILLIS = 1000;
+    private static final long WHEN_READY_MILLIS = 10_000;
+
+    private final ReplicaNode node;
+    private final Consumer<FormationInput> engine;
+    private final Semaphore events = new Semaphore(0);
+    private final Thread thread;
+    private boolean isClosed; // guarded by this
+
+    // confined to the thread
+    private long pauseMillis;
+    private @Nullable NodeState state;
+    private String configDigest = "";
+
+    private NodeObserver(ReplicaNode node, Consumer<FormationInput> engine) {
+        this.node = node;
+        this.engine = engine;
+        String name = OwnThread.name(node.parts().runtime().id(), "observer");
+        this.thread = OwnThread.newThread(name, () -> new ServiceLoop(name, this::isOver).run(this::look));
+    }
+
+    /** Begins with a node that has started. */
+    static NodeObserver of(ReplicaNode node, Consumer<FormationInput> engine) {
+        NodeObserver observer = new NodeObserver(node, engine);
+        NodeRuntime runtime = node.parts().runtime();
+        Registration unusedListener = runtime.addListener(new ClusterListener() {
+            @Override
+            public void onView(View view) {
+                observer.wake();
+            }
+
+            @Override
+            public void onQuorumChange(Quorum quorum) {
+                observer.wake();
+            }
+        });
+        ClusterStore store = node.parts().store().forCluster();
+        for (String path : List.of(ReplicaNode.TRIAL, ClusterStore.CLUSTER + "/roster.json")) {
+            Registration unused = store.watch(path, change -> observer.wake());
+        }
+        observer.thread.start();
+        return observer;
+    }
+
+    /** Looks at the node soon. */
+    void wake() {
+        if (events.availablePermits() == 0) events.release();
+    }
+
+    private synchronized boolean isOver() {
+        return isClosed || node.parts().runtime().state() != org.quorate.core.runtime.NodeState.MEMBER;
+    }
+
+    private void look() throws InterruptedException {
+        boolean hasChanged = events.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
+        hasChanged |= reportRoster();
+        NodeState now = node.state();
+        if (!now.equals(state)) {
+            state = now;
+            hasChanged = true;
+            report(new FormationInput.Observed(now));
+        }
+        long longest = now.isReady() ? WHEN_READY_MILLIS : LONGEST_MILLIS;
+        pauseMillis = hasChanged ? FIRST_MILLIS : Math.min(longest, pauseMillis + pauseMillis / 4 + 1);
+    }
+
+    /** Returns whether the roster has changed. */
+    boolean reportRoster() {
+        synchronized (events) {
+            var config = node.config();
+            if (config.digest().equals(configDigest)) return false;
+            configDigest = config.digest();
+            List<ListedNode> listed = FormationRules.listed(config);
+            report(new FormationInput.Listed(listed));
+            return true;
+        }
+    }
+
+    private synchronized void report(FormationInput input) {
+        if (!isClosed) engine.accept(input);
+    }
+
+    /** Nothing is reported afterwards. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        wake();
+    }
+}

@@ -1,0 +1,193 @@
+package org.quorate.core.node;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.NodeId;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.files.ClusterCreation;
+import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.files.ReplicaMemory;
+import org.quorate.core.formation.FormationRules;
+import org.quorate.core.formation.engine.FormationInput;
+import org.quorate.core.formation.engine.FormationInput.Became;
+import org.quorate.core.formation.engine.ListedNode;
+import org.quorate.core.join.auth.ClusterSecret;
+import org.quorate.core.join.client.JoinClient;
+import org.quorate.core.join.client.JoinOptions;
+import org.quorate.core.join.client.JoinResult;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Identity;
+import org.quorate.core.reconfig.ChangeFiles;
+import org.quorate.core.system.FileProblem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a replica's directory that of a node, and empty again. Methods block. The engine of formation keeps those that
+ * change the same files from overlapping.
+ */
+final class ReplicaFiles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFiles.class);
+
+    private final ReplicaDirectory directory;
+    private final NodeEnvironment environment;
+    private final String clusterName;
+    private final Path dataDir;
+
+    private ReplicaMemory memory; // confined to the engine's thread
+    private volatile @Nullable Identity identity;
+    private volatile Set<String> roster = Set.of();
+    private volatile boolean isFormed;
+
+    /** Takes over the directory. {@code environment} has the node's name. */
+    ReplicaFiles(ReplicaDirectory directory, ReplicaMemory memory, NodeEnvironment environment, String clusterName) {
+        this.directory = directory;
+        this.memory = memory;
+        this.environment = environment;
+        this.clusterName = clusterName;
+        this.dataDir = environment.dataDir();
+    }
+
+    NodeEnvironment environment() {
+        return environment;
+    }
+
+    static ClusterException unusable(Path dataDir, IOException cause) {
+        return new ClusterException(
+                Code.DATA_DIR_UNUSABLE,
+                "the data directory " + dataDir + " cannot be used (" + FileProblem.withFile(cause)
+                        + "); check its permissions and the disk",
+                cause);
+    }
+
+    /** Returns what is on the disk. */
+    FormationInput.Start start() throws IOException {
+        Became now = describe();
+        return new FormationInput.Start(now.identity(), now.roster(), memory.abandoned(), memory.addresses());
+    }
+
+    private Became describe() throws IOException {
+        FormationPhase phase = directory.phase();
+        NodeDirectory node = NodeDirectory.at(dataDir);
+        Identity own = phase == FormationPhase.EMPTY ? client().ownIdentity() : node.identity();
+        String key = Fingerprint.ofKey(own.certificate());
+        Became now = phase == FormationPhase.EMPTY
+                ? new Became(org.quorate.core.formation.engine.Identity.empty(key), List.of())
+                : new Became(
+                        new org.quorate.core.formation.engine.Identity(
+                                key, phase, directory.cluster(), read().self().value()),
+                        listed());
+        identity = own;
+        isFormed = phase == FormationPhase.FORMED;
+        setRoster(now.roster());
+        return now;
+    }
+
+    private JoinClient client() {
+        return JoinClients.create(environment, (step, message) -> LOG.debug("{}: {}", dataDir, message));
+    }
+
+    StoredNode read() {
+        return StoredNode.read(NodeDirectory.at(dataDir), environment.host());
+    }
+
+    List<ListedNode> listed() throws IOException {
+        return FormationRules.listed(new ChangeFiles(dataDir, HostDisk.of(dataDir), environment.clock()).read());
+    }
+
+    /** Returns the certificate and key that were last described. */
+    Identity identity() {
+        return requireNonNull(identity);
+    }
+
+    void setRoster(List<ListedNode> listed) {
+        roster = listed.stream().map(ListedNode::key).collect(Collectors.toUnmodifiableSet());
+    }
+
+    boolean isInRoster(String key) {
+        return roster.contains(key);
+    }
+
+    boolean isFormed() {
+        return isFormed;
+    }
+
+    Became create() throws IOException {
+        ClusterCreation.Created unused = ClusterCreation.create(
+                dataDir,
+                environment.newCluster(clusterName).withPlaceholder(),
+                environment.host(),
+                environment.clock(),
+                step -> LOG.debug("{}: {}", dataDir, step));
+        LOG.info("node {} has created the cluster {} on trial", environment.nodeName(), clusterName);
+        return describe();
+    }
+
+    Became join(InetSocketAddress member, String key, InetSocketAddress link, ClusterSecret secret) throws IOException {
+        JoinResult result = client().join(
+                        JoinOptions.through(member, key)
+                                .withNodeName(environment.nodeName())
+                                .withPlaceholder(link),
+                        secret);
+        LOG.info("node {} has joined the cluster {} as node {}", environment.nodeName(), clusterName, result.self());
+        for (String warning : result.warnings()) LOG.info("{}: {}", dataDir, warning);
+        return describe();
+    }
+
+    /** See {@link ConfigCatchUp#renew(List)}. */
+    boolean renew(List<Presence> members) {
+        return environment.catchUp().renew(members);
+    }
+
+    Became discard() throws IOException {
+        if (NodeDirectory.at(dataDir).isInCluster())
+            LOG.info("the files of the former cluster are in {}", directory.setAside());
+        directory.recover();
+        return describe();
+    }
+
+    void writePhase(FormationPhase phase) {
+        try {
+            directory.write(phase);
+            isFormed = phase == FormationPhase.FORMED;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    void writeAbandoned(List<String> clusters) {
+        remember(new ReplicaMemory(memory.joinPort(), clusters, memory.addresses()));
+    }
+
+    void writeAddresses(Map<NodeId, InetSocketAddress> addresses) {
+        remember(new ReplicaMemory(memory.joinPort(), memory.abandoned(), addresses));
+    }
+
+    private void remember(ReplicaMemory next) {
+        try {
+            directory.remember(next);
+            memory = next;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        directory.close();
+    }
+}

@@ -1,0 +1,125 @@
+package org.quorate.core.node;
+
+import static java.util.Objects.requireNonNull;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.Formation;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.formation.engine.FormationInput;
+import org.quorate.core.join.auth.ClusterSecret;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Inquirer;
+import org.quorate.core.join.inquiry.Replica;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.core.pki.Identity;
+import org.quorate.core.system.OwnThread;
+
+/** A replica's side of all inquiries: its join port, its rounds, and what it shows in both. Thread-safe. */
+final class ReplicaPort implements Replica, AutoCloseable {
+    private final FormationPort.Bound bound;
+    private final ClusterSecret secret;
+    private final Inquirer inquirer;
+    /** The replicas that were met last, by key, the oldest first. */
+    private final Map<String, Presence> met = new LinkedHashMap<>(); // guarded by itself
+
+    private volatile Predicate<String> roster = key -> false;
+    private volatile Consumer<FormationInput> engine = input -> {};
+    private volatile @Nullable Face face;
+    private volatile @Nullable FormationPort server;
+
+    private record Face(Presence presence, Identity identity) {}
+
+    /** Takes over the port and the secret. */
+    ReplicaPort(Formation formation, FormationPort.Bound bound, ClusterSecret secret, LocalHost host) {
+        this.bound = bound;
+        this.secret = secret;
+        this.inquirer = new Inquirer(
+                formation.seeds().stream().map(Formation.Seed::toString).toList(),
+                secret,
+                this,
+                host,
+                Inquirer.TIMEOUT,
+                OwnThread.numbered("cluster-inquiry"));
+    }
+
+    void begin(Predicate<String> isInRoster, Consumer<FormationInput> inputs) {
+        roster = isInRoster;
+        engine = inputs;
+    }
+
+    /** The port answers from the first call on. Called by one thread. */
+    void publish(Presence presence, Identity identity) {
+        face = new Face(presence, identity);
+        if (server == null) server = bound.open(secret, this, Inquirer.TIMEOUT, OwnThread.numbered("cluster-port"));
+    }
+
+    FormationPort server() {
+        return requireNonNull(server);
+    }
+
+    ClusterSecret secret() {
+        return secret;
+    }
+
+    /** Asks the seeds and these addresses. Blocks. */
+    Round round(List<InetSocketAddress> further) {
+        return inquirer.round(further, answer -> {
+            if (answer instanceof Answer.Present present) meet(present.presence());
+            engine.accept(new FormationInput.Answered(answer));
+        });
+    }
+
+    private void meet(Presence other) {
+        synchronized (met) {
+            met.remove(other.key());
+            met.put(other.key(), other);
+            if (met.size() > Presence.MAX_OTHERS)
+                met.remove(met.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the replicas that were met last, the newest first. */
+    List<Presence> lastMet() {
+        synchronized (met) {
+            List<Presence> all = new ArrayList<>(met.values());
+            Collections.reverse(all);
+            return all;
+        }
+    }
+
+    @Override
+    public Identity identity() {
+        return requireNonNull(face).identity();
+    }
+
+    @Override
+    public Presence presence() {
+        return requireNonNull(face).presence();
+    }
+
+    @Override
+    public boolean isInRoster(String key) {
+        return roster.test(key);
+    }
+
+    @Override
+    public void askedBy(Presence other) {
+        meet(other);
+        engine.accept(new FormationInput.Asked(other));
+    }
+
+    @Override
+    public void close() {
+        MemberServices.closeAll(inquirer, server, bound, secret);
+    }
+}

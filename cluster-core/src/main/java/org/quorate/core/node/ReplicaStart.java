@@ -1,0 +1,247 @@
+package org.quorate.core.node;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Formation;
+import org.quorate.NodeConfig;
+import org.quorate.Progress;
+import org.quorate.TotemConfig;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.NameRule;
+import org.quorate.core.files.FileFormat;
+import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.NodeFiles;
+import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.files.ReplicaMemory;
+import org.quorate.core.formation.OwnPlace;
+import org.quorate.core.formation.engine.ReplicaSettings;
+import org.quorate.core.join.auth.ClusterSecret;
+import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.lease.LeaseSettings;
+import org.quorate.core.runtime.RuntimeOptions;
+import org.quorate.core.store.lease.LeaseTimes;
+import org.quorate.core.system.OwnThread;
+import org.quorate.internal.Durations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a node by formation: opens the replica's directory and port, and waits for its cluster. Used once. */
+final class ReplicaStart {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaStart.class);
+    private static final long PERIOD_MILLIS = 50;
+
+    private final Formation formation;
+    private final NodeEnvironment environment;
+    private final boolean isTemporary;
+    private final RuntimeOptions options;
+    private final LeaseSettings leases;
+    private final Path dataDir;
+    private final int iterations;
+
+    private record Taken(OwnPlace place, FormationPort.Bound port, InetSocketAddress link) {}
+
+    /** A directory that {@code isTemporary} is deleted when the replica ends. The secret is hashed {@code iterations} times. */
+    ReplicaStart(
+            Formation formation,
+            NodeEnvironment environment,
+            boolean isTemporary,
+            RuntimeOptions options,
+            LeaseSettings leases,
+            int iterations) {
+        this.iterations = iterations;
+        this.formation = formation;
+        this.environment = environment;
+        this.isTemporary = isTemporary;
+        this.options = options;
+        this.leases = formation.isDisposable() && formation.size() > 1 ? leases.disposable() : leases;
+        this.dataDir = environment.dataDir();
+    }
+
+    static Path temporaryDirectory() {
+        try {
+            return Files.createTempDirectory("quorate-");
+        } catch (IOException failed) {
+            throw ReplicaFiles.unusable(Path.of(System.getProperty("java.io.tmpdir")), failed);
+        }
+    }
+
+    /** Returns the node when it is a member of a formed cluster. Blocks. */
+    EmbeddedClusterManager run(Consumer<Progress> progress, BooleanSupplier isCancelled) {
+        long began = System.nanoTime();
+        RunningReplica replica = open();
+        boolean done = false;
+        try {
+            String reported = "";
+            while (!OwnThread.await(replica.whenFormed(), PERIOD_MILLIS)) {
+                if (isCancelled.getAsBoolean()) throw new ClusterException(Code.CLOSED, "the start was cancelled");
+                if (System.nanoTime() - began >= formation.timeout().toNanos())
+                    throw new ClusterException(
+                            Code.TIMEOUT,
+                            "no cluster after " + Durations.text(formation.timeout()) + ": " + replica.reason());
+                if (reported.equals(replica.reason())) continue;
+                reported = replica.reason();
+                Progress step = new Progress(Formation.WAITING, reported, 0);
+                progress.accept(step);
+                formation.progress().accept(step);
+            }
+            EmbeddedClusterManager node = Futures.await(replica.whenFormed(), Duration.ZERO);
+            done = true;
+            return node;
+        } finally {
+            if (!done) replica.close();
+        }
+    }
+
+    private RunningReplica open() {
+        ReplicaDirectory directory = null;
+        ClusterSecret secret = null;
+        Taken taken = null;
+        boolean done = false;
+        try {
+            directory = ReplicaDirectory.open(dataDir, HostDisk.of(dataDir), environment.clock(), isTemporary);
+            secret = secret();
+            if (directory.phase() == FormationPhase.EMPTY) secret.prepare();
+            Optional<String> formerName = recover(directory);
+            Optional<ReplicaMemory> former = directory.memory();
+            taken = take(former.map(ReplicaMemory::joinPort).orElse(0));
+            OwnPlace place = taken.place();
+            String name = formerName.orElseGet(() -> environment.nodeName().isEmpty()
+                    ? place.name(environment.host())
+                    : NameRule.NODE.checked(environment.nodeName()));
+            int port = taken.port().address().getPort();
+            ReplicaMemory memory = new ReplicaMemory(
+                    port,
+                    former.map(ReplicaMemory::abandoned).orElse(List.of()),
+                    former.map(ReplicaMemory::addresses).orElse(Map.of()));
+            if (!former.equals(Optional.of(memory))) directory.remember(memory);
+            RunningReplica replica = new RunningReplica(
+                    settings(name, new InetSocketAddress(place.address(), port), taken.link()),
+                    new ReplicaFiles(directory, memory, environment.named(name), formation.clusterName()),
+                    new ReplicaPort(formation, taken.port(), secret, environment.host()),
+                    own -> NodeParts.build(own, options, leases, environment.clock()));
+            replica.begin();
+            done = true;
+            return replica;
+        } catch (IOException failed) {
+            throw ReplicaFiles.unusable(dataDir, failed);
+        } finally {
+            if (!done) MemberServices.closeAll(taken == null ? null : taken.port(), secret, directory);
+        }
+    }
+
+    private ClusterSecret secret() {
+        char[] first = formation.readSecret(warning -> LOG.warn("{}", warning));
+        char[] second = {};
+        try {
+            second = formation
+                    .readAlsoAccepted(warning -> LOG.warn("{}", warning))
+                    .orElse(second);
+            return new ClusterSecret(formation.clusterName(), first, second, iterations);
+        } finally {
+            Arrays.fill(first, '\0');
+            Arrays.fill(second, '\0');
+        }
+    }
+
+    /** Completes what a crash has interrupted. Returns the name of the node in the directory, if there is one. */
+    private Optional<String> recover(ReplicaDirectory directory) throws IOException {
+        FileFormat.check(
+                dataDir, List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS, NodeFiles.JOIN_KEY));
+        if (NodeDirectory.at(dataDir).isJoinPending())
+            JoinClients.create(environment, (step, message) -> LOG.warn("{}: {}", dataDir, message))
+                    .undoInterrupted();
+        directory.recover();
+        if (directory.phase() == FormationPhase.EMPTY) return Optional.empty();
+        StoredNode stored = StoredNode.read(NodeDirectory.at(dataDir), environment.host());
+        environment.checkName(stored.name());
+        String cluster = stored.config().clusterName();
+        if (!cluster.equals(formation.clusterName()))
+            throw new ClusterException(
+                    Code.WRONG_CLUSTER,
+                    "the data directory " + dataDir + " belongs to the cluster " + cluster + ", not to "
+                            + formation.clusterName() + "; use that name, or choose another directory");
+        for (String warning : stored.warnings(environment.clock())) LOG.warn("{}", warning);
+        return Optional.of(stored.name());
+    }
+
+    /** Takes the first place whose two ports are free. */
+    private Taken take(int formerPort) {
+        List<OwnPlace> places = OwnPlace.candidates(
+                formation.seeds(),
+                environment.joinAddress().map(it -> InetSocketAddress.createUnresolved(it.host(), it.port())),
+                environment.links().stream().findFirst(),
+                formerPort,
+                environment.host());
+        @Nullable ClusterException busy = null;
+        for (OwnPlace place : places) {
+            FormationPort.Bound port = null;
+            try {
+                port = FormationPort.bind(place.bind());
+                return new Taken(
+                        place, port, free(place.linkBeside(port.address().getPort())));
+            } catch (ClusterException refused) {
+                MemberServices.closeAll(port);
+                if (refused.code() != Code.PORT_BUSY || places.size() == 1) throw refused;
+                busy = refused;
+            }
+        }
+        throw new ClusterException(
+                Code.PORT_BUSY,
+                "all " + places.size() + " seeds on this host are in use; add a seed for each replica that runs here",
+                requireNonNull(busy));
+    }
+
+    private static InetSocketAddress free(InetSocketAddress link) {
+        try (DatagramSocket socket = new DatagramSocket(link)) {
+            return new InetSocketAddress(link.getAddress(), socket.getLocalPort());
+        } catch (SocketException refused) {
+            throw new ClusterException(
+                    Code.PORT_BUSY,
+                    "cannot open the UDP port " + link + " (" + refused.getMessage()
+                            + "); stop the process that uses it, or choose another join port",
+                    refused);
+        }
+    }
+
+    private ReplicaSettings settings(String name, InetSocketAddress join, InetSocketAddress link) {
+        return new ReplicaSettings(
+                name,
+                formation.size(),
+                formation.isDisposable(),
+                formation.isJoinOnly(),
+                formation.removeAfter(),
+                takeover(),
+                join,
+                link,
+                dataDir.toString());
+    }
+
+    /** Returns how long a lease can last in the largest former cluster that the promises cover. */
+    private Duration takeover() {
+        ClusterConfig.Builder largest = ClusterConfig.builder(formation.clusterName())
+                .totem(TotemConfig.DEFAULT.withToken(
+                        TotemConfig.DEFAULT.token(), Duration.ofMillis(environment.tokenCoefficientMillis())));
+        for (int id = 1; id <= formation.size() + formation.size() / 2; id++)
+            largest.node(NodeConfig.of(id, "node-" + id, "127.0.0." + id));
+        return Duration.ofNanos(LeaseTimes.patienceNanos(
+                LeaseTimes.of(largest.build(), leases.leaseTime()).leaseNanos()));
+    }
+}

@@ -1,0 +1,391 @@
+package org.quorate.core.node;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.NodeId;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.Problem;
+import org.quorate.core.formation.FormationLoop;
+import org.quorate.core.formation.engine.FormationEffect;
+import org.quorate.core.formation.engine.FormationEngine;
+import org.quorate.core.formation.engine.FormationInput;
+import org.quorate.core.formation.engine.FormationInput.Done;
+import org.quorate.core.formation.engine.FormationInput.Refusal;
+import org.quorate.core.formation.engine.ListedNode;
+import org.quorate.core.formation.engine.Outcome;
+import org.quorate.core.formation.engine.ReplicaSettings;
+import org.quorate.core.formation.engine.Task;
+import org.quorate.core.join.client.JoinFailure;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.core.runtime.NodeSettings;
+import org.quorate.core.runtime.address.AddressTable;
+import org.quorate.core.runtime.callback.NodeFuture;
+import org.quorate.core.system.FileProblem;
+import org.quorate.core.system.OwnThread;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A replica from its start to its end: carries out what the engine of formation decides. Thread-safe. */
+final class RunningReplica implements FormationEffect.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
+
+    /** The engine's 20 s to leave, and the time to stop. */
+    private static final long CLOSE_MILLIS = 35_000;
+
+    private final ReplicaSettings settings;
+    private final ReplicaFiles files;
+    private final ReplicaPort port;
+    private final Function<NodeSettings, NodeParts> builder;
+    private final FormationLoop loop;
+    private final CompletableFuture<EmbeddedClusterManager> formed = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private volatile AddressTable addresses;
+    private volatile @Nullable Run run;
+    private volatile @Nullable ClusterException failure;
+    private volatile String waiting = "";
+    private volatile int clusters;
+    private volatile boolean isRemoved;
+    private volatile boolean isClosing;
+    private boolean isReleased; // guarded by this
+
+    private record Run(ReplicaNode node, EmbeddedClusterManager manager, NodeObserver observer) {}
+
+    /** Takes over the files and the port. */
+    RunningReplica(
+            ReplicaSettings settings, ReplicaFiles files, ReplicaPort port, Function<NodeSettings, NodeParts> builder) {
+        this.settings = settings;
+        this.files = files;
+        this.port = port;
+        this.builder = builder;
+        this.loop = new FormationLoop(new FormationEngine(settings));
+        this.addresses = new AddressTable(settings.link());
+    }
+
+    void begin() throws IOException {
+        FormationInput.Start start = files.start();
+        port.begin(files::isInRoster, this::report);
+        loop.submit(start);
+        OwnThread.start("cluster-formation", this::live);
+    }
+
+    /** Completes when the node runs in a formed cluster. Fails if the replica ends before. */
+    CompletableFuture<EmbeddedClusterManager> whenFormed() {
+        return formed;
+    }
+
+    /** Returns what the replica is waiting for. */
+    String reason() {
+        return waiting;
+    }
+
+    private void live() {
+        try {
+            loop.run(this);
+        } catch (UncheckedIOException disk) {
+            fail(ReplicaFiles.unusable(files.environment().dataDir(), requireNonNull(disk.getCause())));
+        } catch (Throwable broken) {
+            LOG.error("internal error in formation", broken);
+            fail(new ClusterException(Code.INTERNAL_ERROR, "formation has failed: " + broken, broken));
+        } finally {
+            release();
+        }
+    }
+
+    private synchronized void fail(ClusterException why) {
+        if (failure == null) failure = why;
+        loop.end();
+    }
+
+    private void release() {
+        ClusterException why = failure;
+        try {
+            synchronized (this) {
+                isReleased = true;
+            }
+            port.close();
+            stopNode(Optional.ofNullable(why));
+            loop.endTasks();
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        } finally {
+            MemberServices.closeAll(files);
+            formed.completeExceptionally(
+                    why != null ? why : new ClusterException(Code.CLOSED, "the replica was closed"));
+            if (why == null) ended.complete(null);
+            else ended.completeExceptionally(why);
+        }
+    }
+
+    private void stopNode(Optional<ClusterException> why) {
+        Run last;
+        synchronized (this) {
+            last = run;
+            run = null;
+        }
+        if (last == null) return;
+        last.observer.close();
+        why.ifPresent(last.node.parts().runtime()::stop);
+        last.node.parts().close();
+    }
+
+    /** Gives the locks back, leaves the cluster if the rules say so, and stops. */
+    void close() {
+        Run present = run;
+        if (present != null && present.node.parts().runtime().inCallback()) {
+            OwnThread.start("cluster-formation-close", this::close); // leaving needs the callbacks
+            return;
+        }
+        isClosing = true;
+        if (present != null && formed.isDone()) present.node.parts().giveBackLocks();
+        loop.submit(new FormationInput.Close());
+        if (OwnThread.await(ended, CLOSE_MILLIS)) return;
+        LOG.warn("node {}: still stopping after {} s", settings.name(), CLOSE_MILLIS / 1000);
+        loop.end();
+    }
+
+    // inquiries
+
+    @Override
+    public void publish(Presence presence) {
+        port.publish(presence, files.identity());
+    }
+
+    @Override
+    public void ask(List<InetSocketAddress> further) {
+        loop.begin(
+                () -> new FormationInput.RoundEnded(port.round(further)),
+                failed -> new FormationInput.RoundEnded(new Round(List.of(), List.of(), 1)));
+    }
+
+    @Override
+    public void setAddress(NodeId node, InetSocketAddress link) {
+        if (!addresses.put(node, link))
+            LOG.warn("node {} cannot use the address {} of node {}", settings.name(), link, node);
+    }
+
+    // files
+
+    @Override
+    public void writePhase(FormationPhase phase) {
+        files.writePhase(phase);
+    }
+
+    @Override
+    public void writeAbandoned(List<String> clusters) {
+        files.writeAbandoned(clusters);
+    }
+
+    @Override
+    public void writeLastAddresses(Map<NodeId, InetSocketAddress> last) {
+        try {
+            files.writeAddresses(last);
+        } catch (UncheckedIOException failed) {
+            LOG.warn(
+                    "cannot save the addresses of the members: {}",
+                    FileProblem.withFile(requireNonNull(failed.getCause())));
+        }
+    }
+
+    @Override
+    public void create() {
+        loop.begin(Task.CREATE, files::create);
+    }
+
+    @Override
+    public void join(InetSocketAddress address, Presence member) {
+        loop.begin(
+                () -> files.join(address, member.key(), settings.link(), port.secret()),
+                failed -> new FormationInput.Failed(Task.JOIN, refusal(failed), FormationLoop.messageOf(failed)));
+    }
+
+    private static Refusal refusal(Throwable failure) {
+        if (failure instanceof JoinFailure join)
+            for (Problem each : join.found()) {
+                if (each.code() == Problem.Code.CLUSTER_FULL) return Refusal.FULL;
+                if (each.code() == Problem.Code.NAME_IN_USE) return Refusal.NAME_ONLINE;
+            }
+        return Refusal.OTHER;
+    }
+
+    @Override
+    public void fetch(List<Answer.Present> members) {
+        loop.begin(Task.FETCH, () -> {
+            try {
+                if (files.renew(members.stream().map(Answer.Present::presence).toList())) {
+                    report(new FormationInput.Listed(files.listed()));
+                    Run present = run;
+                    if (present != null) present.node.parts().runtime().reloadHere();
+                }
+            } catch (ClusterException refused) {
+                if (refused.code() != Code.REMOVED) throw refused;
+                report(new FormationInput.Removed());
+            }
+            return new Done(Task.FETCH);
+        });
+    }
+
+    private void report(FormationInput input) {
+        if (input instanceof FormationInput.Listed now) files.setRoster(now.roster());
+        if (input instanceof FormationInput.Removed) isRemoved = true;
+        Run present = run;
+        if (input instanceof FormationInput.Asked && present != null) present.observer.wake();
+        loop.submit(input);
+    }
+
+    @Override
+    public void discard(String reason) {
+        if (isClosing) LOG.info("node {}: {}", settings.name(), reason);
+        else LOG.warn("node {}: {}", settings.name(), reason);
+        addresses = new AddressTable(settings.link());
+        Optional<ClusterException> why = formed.isDone() && !isClosing
+                ? Optional.of(new ClusterException(isRemoved ? Code.REMOVED : Code.CLUSTER_LOST, reason))
+                : Optional.empty();
+        loop.begin(Task.DISCARD, () -> {
+            stopNode(why);
+            isRemoved = false;
+            return files.discard();
+        });
+    }
+
+    // the node
+
+    @Override
+    public void startNode() {
+        AddressTable table = addresses;
+        loop.begin(Task.START, () -> {
+            try {
+                startWith(table);
+            } catch (ClusterException refused) {
+                fail(refused);
+            }
+            return new Done(Task.START);
+        });
+    }
+
+    private void startWith(AddressTable table) {
+        StoredNode stored = files.read();
+        NodeSettings own = stored.settings(files.environment().dataDir(), 1).withAddresses(table);
+        try {
+            ReplicaNode node = new ReplicaNode(
+                    files.environment(),
+                    stored,
+                    builder.apply(own),
+                    new ReplicaNode.Surroundings(
+                            settings.size(), port.server(), files::isFormed, this::renew, this::counters));
+            EmbeddedClusterManager manager = node.start();
+            if (!adopt(node, manager)) node.parts().close();
+        } finally {
+            own.wipeKey();
+        }
+    }
+
+    private synchronized boolean adopt(ReplicaNode node, EmbeddedClusterManager manager) {
+        if (isReleased) return false;
+        Run started = new Run(node, manager, NodeObserver.of(node, this::report));
+        run = started;
+        var unused = manager.whenClosed().whenComplete((done, failed) -> stopped(started, failed));
+        return true;
+    }
+
+    /** A node that formation has not stopped itself ends the replica, unless it was removed. */
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized void stopped(Run which, @Nullable Throwable failed) {
+        if (run != which) return;
+        if (failed == null) loop.end();
+        else if (!(Futures.cause(failed) instanceof ClusterException why))
+            fail(new ClusterException(Code.INTERNAL_ERROR, "the node has failed: " + failed, failed));
+        else if (why.code() == Code.REMOVED) report(new FormationInput.Removed());
+        else fail(why);
+    }
+
+    private boolean renew() {
+        return files.renew(port.lastMet());
+    }
+
+    private Map<String, Long> counters() {
+        Map<String, Long> all = new TreeMap<>(port.server().counters());
+        all.put("formation.clusters", (long) clusters);
+        return all;
+    }
+
+    private void inNode(Task task, Consumer<Run> work) {
+        Run present = run;
+        loop.begin(task, () -> {
+            if (present == null) return new FormationInput.Failed(task, "the node does not run");
+            work.accept(present);
+            return new Done(task);
+        });
+    }
+
+    @Override
+    public void putBound(NodeId node) {
+        inNode(Task.PUT, present -> present.node.putBound(node));
+    }
+
+    @Override
+    public void putOutcome(Outcome outcome) {
+        inNode(Task.PUT, present -> present.node.putOutcome(outcome));
+    }
+
+    @Override
+    public void remove(ListedNode node, int floor, String reason) {
+        inNode(Task.REMOVE, present -> {
+            present.node.remove(node, floor);
+            LOG.info("node {}: removed node {}: {}", settings.name(), node.name(), reason);
+            boolean unused = present.observer.reportRoster();
+        });
+    }
+
+    @Override
+    public void leave(int floor) {
+        inNode(Task.LEAVE, present -> present.node.leave(floor));
+    }
+
+    // results
+
+    @Override
+    public void waiting(String message, boolean shouldLog) {
+        waiting = message;
+        if (shouldLog) LOG.info("node {} is waiting: {}", settings.name(), message);
+    }
+
+    @Override
+    public void formed() {
+        Run present = run;
+        if (present == null) throw new IllegalStateException("formed without a node");
+        var runtime = present.node.parts().runtime();
+        formed.complete(present.manager.endedBy(this::close, () -> NodeFuture.of(ended, runtime::inCallback)));
+    }
+
+    @Override
+    public void clusters(int count, String error) {
+        clusters = count;
+        if (!error.isEmpty()) LOG.error("node {}: {}", settings.name(), error);
+    }
+
+    @Override
+    public void stop(Code code, String message) {
+        fail(new ClusterException(code, message));
+    }
+
+    @Override
+    public void closed() {
+        loop.end();
+    }
+}
