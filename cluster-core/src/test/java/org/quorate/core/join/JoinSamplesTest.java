@@ -1,5 +1,6 @@
 package org.quorate.core.join;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.core.config.CandidateNode;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
 import org.quorate.core.formats.Samples;
 import org.quorate.core.join.client.JoinRecord;
@@ -18,6 +20,7 @@ import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessageCodec;
 import org.quorate.core.join.wire.JoinRefusal;
 import org.quorate.core.join.wire.MemberAddress;
+import org.quorate.core.join.wire.Presence;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.join.wire.Secret;
@@ -67,6 +70,22 @@ class JoinSamplesTest {
         message("finished", new JoinMessage.Finished(true));
         message("certify", new JoinMessage.Certify("request"));
         message("certified", new JoinMessage.Certified("authority", "certificate"));
+        message("hello-inquire", new JoinMessage.Hello(1, 1, "0.1", JoinMessage.Purpose.INQUIRE, "orchard"));
+        message("recognized", new JoinMessage.Recognized(true));
+        message(
+                "presence",
+                new JoinMessage.Present(new Presence(
+                        "apple",
+                        "AA:".repeat(31) + "AA",
+                        3,
+                        FormationPhase.FORMED,
+                        "BB:".repeat(31) + "BB",
+                        2,
+                        true,
+                        new InetSocketAddress("10.77.0.1", 5404),
+                        new InetSocketAddress("10.77.0.1", 5405),
+                        List.of(new InetSocketAddress("fd77::2", 5404)),
+                        List.of("CC:".repeat(31) + "CC"))));
         message("renew", new JoinMessage.Renew());
         message("current", new JoinMessage.Current("totem {\n}\n", secret(3), MEMBERS, "{}"));
         for (JoinRefusal reason : JoinRefusal.values())

@@ -1,6 +1,7 @@
 package org.quorate.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,25 +18,33 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterException;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
+import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
+import org.quorate.core.join.TestReplica;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
+import org.quorate.core.join.client.JoinFailure;
+import org.quorate.core.join.client.JoinTimes;
+import org.quorate.core.join.client.RenewClient;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
 import org.quorate.core.join.wire.Applicant;
+import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.reconfig.ChangeFiles;
 import org.quorate.core.system.SystemHost;
 
@@ -71,6 +80,7 @@ class ConfigCatchUpTest {
     private Path top;
 
     private final TreeMap<Integer, Roster.Entry> entries = new TreeMap<>();
+    private final NodeDirectories folders = new NodeDirectories();
     private Path apple;
     private Path pear;
 
@@ -78,7 +88,6 @@ class ConfigCatchUpTest {
     void createDirectories() throws IOException {
         apple = top.resolve("apple");
         pear = top.resolve("pear");
-        NodeDirectories folders = new NodeDirectories();
         for (Path folder : List.of(apple, pear)) {
             Files.createDirectory(folder);
             String name = folder.getFileName().toString();
@@ -155,21 +164,96 @@ class ConfigCatchUpTest {
         over.countDown();
     }
 
-    private JoinServer serve(Stored cluster) throws IOException {
+    /** Starts a replica that pear's roster does not list, with this version of the configuration. */
+    private TestReplica replica(String name, NodeDirectories cluster, int version) throws IOException {
+        Path folder = Files.createDirectory(top.resolve(name));
+        cluster.make(folder, name, "");
+        Files.move(folder.resolve("authkey"), folder.resolve("ring.key"));
+        write(folder, version, "127.0.0.1");
+        TestReplica replica = new TestReplica(name, NodeDirectory.at(folder).identity());
+        replica.cluster = Fingerprint.of(NodeDirectory.at(pear).authority());
+        replica.port.serve(member(new Stored(folder)));
+        return replica;
+    }
+
+    /** Asks the replicas, again if a busy machine has made them late, and returns pear's version. */
+    private long versionAfterAsking(long wanted, TestReplica... replicas) {
+        ConfigCatchUp renewal = new ConfigCatchUp(pear, new SystemHost(), Clock.systemUTC(), 0);
+        long version = 0;
+        for (int attempt = 0; attempt < 5 && version < wanted; attempt++) {
+            renewal.renew(Stream.of(replicas).map(TestReplica::presence).toList());
+            version = new Stored(pear).config().version();
+        }
+        return version;
+    }
+
+    @Test
+    void anOutdatedReplicaDoesNotEndTheSearch() throws IOException {
+        write(pear, 3, "127.0.0.1");
+        try (TestReplica outdated = replica("outdated", folders, 4);
+                TestReplica newer = replica("newer", folders, 5)) {
+            assertThat(versionAfterAsking(5, outdated, newer)).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void theAnswerOfAWritableReplicaEndsTheSearch() throws IOException {
+        write(pear, 3, "127.0.0.1");
+        try (TestReplica outdated = replica("outdated", folders, 3);
+                TestReplica writable = replica("writable", folders, 5)) {
+            writable.isWritable = true;
+            ConfigCatchUp renewal = new ConfigCatchUp(pear, new SystemHost(), Clock.systemUTC(), 0);
+            int late = 0; // only on a busy machine
+            while (!renewal.renew(List.of(outdated.presence(), writable.presence())))
+                assertThat(++late).isLessThan(5);
+            assertThat(outdated.port.counters().get("join.renewed")).isLessThanOrEqualTo(late);
+        }
+    }
+
+    @Test
+    void aReplicaWithACertificateOfAnotherAuthorityIsNotBelieved() throws IOException {
+        write(pear, 3, "127.0.0.1");
+        try (TestReplica foreign = replica("foreign", new NodeDirectories(), 9)) {
+            assertThatThrownBy(() -> new RenewClient(pear, new SystemHost(), JoinTimes.USUAL).renew(foreign.presence()))
+                    .isInstanceOfSatisfying(
+                            JoinFailure.class, e -> assertThat(e.why()).isEqualTo(JoinFailure.Why.FINGERPRINT_WRONG));
+            assertThat(versionAfterAsking(3, foreign)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aRemovedNodeLearnsItFromAReplica() throws IOException {
+        write(pear, 3, "127.0.0.1");
+        try (TestReplica member = replica("member", folders, 4)) {
+            Path folder = top.resolve("member");
+            String text = Files.readString(folder.resolve("corosync.conf")).replace("name: pear", "name: plum");
+            Files.writeString(folder.resolve("corosync.conf"), text);
+            Files.delete(folder.resolve("roster.json"));
+            assertThatThrownBy(() -> versionAfterAsking(4, member))
+                    .isInstanceOfSatisfying(
+                            ClusterException.class, e -> assertThat(e.code()).isEqualTo(ClusterException.Code.REMOVED));
+        }
+    }
+
+    private static JoinMember member(Stored cluster) throws IOException {
+        Path folder = cluster.folder();
         SecureRandom random = new SecureRandom();
-        Disk disk = HostDisk.of(apple);
-        JoinMember member = new JoinMember(
-                apple,
+        Disk disk = HostDisk.of(folder);
+        return new JoinMember(
+                folder,
                 new SystemHost(),
                 cluster,
                 Optional.empty(),
-                new PasswordFile(apple, disk, random),
-                new TokenFile(apple, disk, Clock.systemUTC(), random),
+                new PasswordFile(folder, disk, random),
+                new TokenFile(folder, disk, Clock.systemUTC(), random),
                 disk,
                 Clock.systemUTC(),
                 random);
+    }
+
+    private static JoinServer serve(Stored cluster) throws IOException {
         return JoinServer.start(
-                member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), JoinLimits.USUAL, task -> {
+                member(cluster), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), JoinLimits.USUAL, task -> {
                     Thread thread = new Thread(task, "member");
                     thread.setDaemon(true);
                     return thread;

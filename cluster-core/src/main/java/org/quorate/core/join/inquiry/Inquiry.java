@@ -29,6 +29,8 @@ import org.quorate.core.system.SoftwareVersion;
 
 /** The asking side of one inquiry. One thread runs it; another one ends it with {@link #abort} when it is overdue. */
 final class Inquiry {
+    private static final String DERIVING = "this replica is still deriving its key from the secret";
+
     private final InetSocketAddress address;
     private final ClusterSecret secret;
     private final Replica replica;
@@ -36,6 +38,7 @@ final class Inquiry {
     private final Duration timeout;
     private final long beganNanos = System.nanoTime();
     private final Socket socket = new Socket(Proxy.NO_PROXY);
+    private volatile boolean needsSecret;
     private boolean hasShownPass;
 
     Inquiry(InetSocketAddress address, ClusterSecret secret, Replica replica, SecureRandom random, Duration timeout) {
@@ -63,6 +66,7 @@ final class Inquiry {
 
     /** Returns the answer of an inquiry that is overdue. */
     Answer late() {
+        if (needsSecret && !secret.isPrepared()) return missing(Why.SILENT, DERIVING);
         return missing(Why.SILENT, "no answer within " + timeout.toMillis() + " ms");
     }
 
@@ -83,6 +87,8 @@ final class Inquiry {
             return new Answer.Present(address, converse());
         } catch (NotFound other) {
             return missing(other.why, String.valueOf(other.getMessage()));
+        } catch (JoinConnection.NoReplica other) {
+            return missing(Why.OTHER_PROGRAM, describe(String.valueOf(other.getMessage())));
         } catch (InvalidMessage wrong) {
             return missing(Why.OTHER_PROGRAM, String.valueOf(wrong.getMessage()));
         } catch (IOException failed) {
@@ -108,7 +114,6 @@ final class Inquiry {
         String own = Fingerprint.ofKey(identity.certificate());
         JoinConnection connection = JoinConnection.connectAsReplica(socket, identity, passes(), random);
         X509Certificate shown = connection.peer().orElseThrow();
-        if (!connection.isWithReplica()) throw new NotFound(Why.OTHER_PROGRAM, describe(shown));
         String key = Fingerprint.ofKey(shown);
         JoinMessage.Hello hello = new JoinMessage.Hello(
                 JoinMessage.FORMAT,
@@ -137,8 +142,7 @@ final class Inquiry {
         return passes;
     }
 
-    private static String describe(X509Certificate shown) {
-        String subject = shown.getSubjectX500Principal().getName();
+    private static String describe(String subject) {
         String readable = subject.substring(0, Math.min(subject.length(), 200)).replaceAll("\\p{Cntrl}", "?");
         return (subject.contains("OU=Quorate node")
                         ? "it is a Quorate node that was not started by formation"
@@ -147,6 +151,7 @@ final class Inquiry {
     }
 
     private void prove(JoinConnection connection, X509Certificate shown) throws IOException, NotFound {
+        needsSecret = true;
         try (Credential credential = secret.credential(nanosLeft());
                 ScramClient scram = new ScramClient(credential, Fingerprint.bytes(shown), random)) {
             JoinMessage.Proof proof = scram.answer(ask(connection, scram.start(), JoinMessage.Challenge.class))
@@ -154,7 +159,7 @@ final class Inquiry {
             if (!scram.isProvedBy(ask(connection, proof, JoinMessage.Accepted.class)))
                 throw new NotFound(Why.OTHER_SECRET, "it does not know this replica's secret");
         } catch (TimeoutException slow) {
-            throw new NotFound(Why.SILENT, "this replica is still deriving its key from the secret");
+            throw new NotFound(Why.SILENT, DERIVING);
         }
     }
 

@@ -14,13 +14,17 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -69,6 +73,15 @@ public final class JoinConnection implements AutoCloseable {
         /** Returns the fingerprint of the certificate. */
         public String fingerprint() {
             return fingerprint;
+        }
+    }
+
+    /** The peer speaks TLS, but is not the port of a replica. The message is the subject of its certificate. */
+    public static final class NoReplica extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoReplica(String subject) {
+            super(subject);
         }
     }
 
@@ -137,15 +150,45 @@ public final class JoinConnection implements AutoCloseable {
     /**
      * Makes the handshake of an inquiry on a connected socket, and accepts any certificate. Has no timeout: the caller
      * closes {@code plain} in time, also if this throws.
+     *
+     * @throws NoReplica if the peer is none; it has not seen {@code own} then
      */
     public static JoinConnection connectAsReplica(Socket plain, Identity own, List<String> passes, SecureRandom random)
             throws IOException {
-        Trust trust = new Trust(any -> true);
+        // Decided before this side's certificate is sent: other ports hang up on that, often without a readable alert.
+        AtomicReference<SSLSocket> socket = new AtomicReference<>();
+        AtomicBoolean isReplica = new AtomicBoolean();
+        Trust trust = new Trust(any -> {
+            if (FORMATION.equals(Objects.requireNonNull(socket.get()).getHandshakeApplicationProtocol()))
+                isReplica.set(true);
+            return isReplica.get();
+        });
         plain.setTcpNoDelay(true);
         SSLSocket tls = client(plain, context(Optional.of(own), trust, random));
+        socket.set(tls);
         offer(tls, passes);
-        handshake(tls, trust);
+        try {
+            handshake(tls, trust);
+        } catch (Untrusted other) {
+            throw new NoReplica(
+                    trust.shown().orElseThrow().getSubjectX500Principal().getName());
+        }
         return new JoinConnection(plain, tls, trust, new CountDownLatch(1));
+    }
+
+    /** Loads most of the code of a handshake, which makes the first one of a process slow. Blocks; opens no socket. */
+    public static void warmUp() {
+        SSLEngine engine = context(Optional.empty(), new Trust(any -> false), new SecureRandom())
+                .createSSLEngine();
+        engine.setUseClientMode(true);
+        engine.setEnabledProtocols(new String[] {TLS});
+        try {
+            engine.wrap(
+                    ByteBuffer.allocate(0),
+                    ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+        } catch (SSLException unusable) {
+            // the first connection reports it
+        }
     }
 
     private static SSLSocket client(Socket plain, SSLContext context) throws IOException {
@@ -239,11 +282,6 @@ public final class JoinConnection implements AutoCloseable {
     /** Returns the peer's certificate. The peer has authenticated that it has the key. */
     public Optional<X509Certificate> peer() {
         return trust.shown();
-    }
-
-    /** Returns whether both sides have said in the handshake that they are replicas of a formation. */
-    public boolean isWithReplica() {
-        return FORMATION.equals(tls.getApplicationProtocol());
     }
 
     /** Sets how long a read may block. */

@@ -11,6 +11,19 @@ class LoginThrottleTest {
     private final LoginThrottle limit = new LoginThrottle();
 
     @Test
+    void aWrongSecretDelaysItsOwnSourceByTheGivenTimeAtMost() {
+        long longest = Duration.ofSeconds(5).toNanos();
+        LoginThrottle secrets = new LoginThrottle(Duration.ofNanos(longest));
+        long now = 0;
+        for (int i = 0; i < 100; i++) {
+            now += secrets.delay("a", now);
+            assertThat(secrets.begin("a", false, now)).isZero();
+        }
+        assertThat(secrets.delay("a", now)).isEqualTo(longest);
+        assertThat(secrets.delay("b", now)).isZero();
+    }
+
+    @Test
     void theThirdFailureAndEachLaterOneDoubleTheDelay() {
         long now = 0;
         for (int i = 0; i < 3; i++) assertThat(limit.begin("a", false, now)).isZero();

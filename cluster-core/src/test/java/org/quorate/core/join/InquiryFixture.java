@@ -1,0 +1,97 @@
+package org.quorate.core.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.core.join.auth.ClusterSecret;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Answer.Why;
+
+/** Gives tests replicas and other programs on loopback, and closes them. */
+@Timeout(120)
+abstract class InquiryFixture {
+    private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
+
+    /** What another program does with a connection. */
+    interface Program {
+        void serve(Socket peer) throws Exception;
+    }
+
+    <T extends AutoCloseable> T closing(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        for (AutoCloseable each : opened) each.close();
+    }
+
+    TestReplica replica(String name) {
+        return replica(name, TestReplica.secret(TestReplica.A, ""));
+    }
+
+    TestReplica replica(String name, ClusterSecret secret) {
+        return closing(new TestReplica(name, TestReplica.newIdentity(), secret, TestReplica.PATIENT));
+    }
+
+    /** Returns a port whose connections the system accepts and nobody reads. */
+    InetSocketAddress mute() throws IOException {
+        return (InetSocketAddress) closing(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()))
+                .getLocalSocketAddress();
+    }
+
+    /** Returns a port that refuses connections, and that no other process can take. */
+    InetSocketAddress refusing() throws IOException {
+        Socket bound = closing(new Socket());
+        bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return (InetSocketAddress) bound.getLocalSocketAddress();
+    }
+
+    /** Returns the port of a program that serves one connection. */
+    InetSocketAddress program(Program program) throws IOException {
+        ServerSocket port = closing(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        background(() -> {
+            program.serve(closing(port.accept()));
+            return null;
+        });
+        return (InetSocketAddress) port.getLocalSocketAddress();
+    }
+
+    static void background(Callable<?> task) {
+        JoinWorld.threads().newThread(new FutureTask<>(task)).start();
+    }
+
+    static void assertFinds(TestReplica asking, TestReplica asked) {
+        assertThat(asking.ask(asked.address())).isEqualTo(new Answer.Present(asked.address(), asked.presence()));
+        assertThat(asked.askers).last().isEqualTo(asking.presence());
+    }
+
+    static void assertMissing(Answer answer, Why why, String evidence) {
+        assertThat(answer).isInstanceOfSatisfying(Answer.Missing.class, missing -> {
+            assertThat(missing.why()).as(missing.evidence()).isEqualTo(why);
+            assertThat(missing.evidence()).contains(evidence).doesNotContain(TestReplica.A, TestReplica.B);
+        });
+    }
+
+    static void await(String what, BooleanSupplier goal) {
+        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!goal.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) throw new AssertionError("not within 60 s: " + what);
+            LockSupport.parkNanos(2_000_000);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package org.quorate.core.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Inquirer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.inquiry.Seed;
+
+/** A round asks the seeds and further addresses within bounds, whatever DNS does. */
+class RoundTest extends InquiryFixture {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    private final TestReplica apple = replica("apple");
+
+    private record Dns(Function<String, List<InetAddress>> records) implements LocalHost {
+        @Override
+        public String hostName() {
+            return "here";
+        }
+
+        @Override
+        public List<InetAddress> addresses() {
+            return List.of(LOOPBACK);
+        }
+
+        @Override
+        public String nameOf(InetAddress address) {
+            return "";
+        }
+
+        @Override
+        public List<InetAddress> resolve(String name) {
+            return records.apply(name);
+        }
+    }
+
+    @Test
+    void seedsHaveThreeForms() {
+        assertThat(Seed.parse("peers")).isEqualTo(new Seed("peers", "peers", 5404));
+        assertThat(Seed.parse("10.0.0.1:7")).isEqualTo(new Seed("10.0.0.1:7", "10.0.0.1", 7));
+        assertThat(Seed.parse("[fd00::1]:7")).isEqualTo(new Seed("[fd00::1]:7", "fd00::1", 7));
+        assertThat(Seed.parse("fd00::1")).isEqualTo(new Seed("fd00::1", "fd00::1", 5404));
+        for (String wrong : List.of("", ":7", "a:", "a:0", "a:65536", "a b", "a,b", "http://a", "[a]:7", "[::1"))
+            assertThatIllegalArgumentException().as(wrong).isThrownBy(() -> Seed.parse(wrong));
+    }
+
+    @Test
+    void seedsAreResolvedAnewAndEachAddressIsAskedOnce() throws IOException {
+        TestReplica pear = replica("pear");
+        String peers = "peers:" + pear.address().getPort();
+        AtomicReference<List<InetAddress>> record = new AtomicReference<>(List.of());
+        Dns dns = new Dns(name -> name.equals("peers") ? record.get() : List.of());
+        Inquirer inquirer = closing(apple.inquirer(dns, TestReplica.PATIENT, peers, "nowhere"));
+        Round.Seed nowhere = new Round.Seed("nowhere", List.of());
+        assertThat(inquirer.round(List.of(), answer -> {}))
+                .isEqualTo(new Round(List.of(new Round.Seed(peers, List.of()), nowhere), List.of(), 0));
+
+        record.set(
+                List.of(LOOPBACK, InetAddress.getAllByName("::1")[0], InetAddress.getByAddress(new byte[4]), LOOPBACK));
+        List<Answer> reported = new ArrayList<>();
+        assertThat(inquirer.round(List.of(pear.address()), reported::add))
+                .isEqualTo(new Round(List.of(new Round.Seed(peers, List.of(pear.address())), nowhere), reported, 0));
+        assertThat(reported).containsExactly(new Answer.Present(pear.address(), pear.presence()));
+    }
+
+    @Test
+    void aThousandAddressesTakeTurnsAfterTheFurtherOnes() throws IOException {
+        InetSocketAddress further = refusing();
+        List<InetAddress> record = new ArrayList<>();
+        for (int i = 0; i < 1000; i++)
+            record.add(InetAddress.getByAddress(new byte[] {127, 93, (byte) (i / 250), (byte) (1 + i % 250)}));
+        AtomicInteger threads = new AtomicInteger();
+        Inquirer inquirer = closing(new Inquirer(
+                List.of("many:" + further.getPort()),
+                apple.secret,
+                apple,
+                new Dns(name -> record),
+                Inquirer.TIMEOUT,
+                task -> {
+                    threads.incrementAndGet();
+                    return JoinWorld.threads().newThread(task);
+                }));
+        await("the record", () -> inquirer.round(List.of(further), answer -> {}).unasked() > 0);
+        Set<InetSocketAddress> asked = new HashSet<>();
+        for (int i = 0; i < 8; i++) {
+            Round round = inquirer.round(List.of(further), answer -> asked.add(answer.address()));
+            assertThat(round.answers())
+                    .hasSize(Inquirer.MAX_ASKED)
+                    .extracting(Answer::address)
+                    .contains(further);
+            assertThat(round.unasked()).isEqualTo(1001 - Inquirer.MAX_ASKED);
+        }
+        assertThat(asked).hasSize(1001);
+        assertThat(threads.get()).isLessThanOrEqualTo(Inquirer.MAX_PARALLEL + 1);
+    }
+
+    @Test
+    void manyMuteAddressesLeaveRoomForTheSeeds() throws IOException {
+        List<InetSocketAddress> further = new ArrayList<>();
+        for (int i = 0; i < 150; i++) further.add(mute());
+        InetSocketAddress seed = refusing();
+        Inquirer inquirer =
+                closing(apple.inquirer(TestReplica.HOST, Duration.ofMillis(100), "127.0.0.1:" + seed.getPort()));
+        Set<InetSocketAddress> asked = new HashSet<>();
+        await("every address", () -> {
+            inquirer.round(further, answer -> asked.add(answer.address()));
+            return asked.size() == 151;
+        });
+    }
+
+    @Test
+    void aHangingLookupDelaysNoInquiry() {
+        TestReplica pear = replica("pear");
+        CompletableFuture<List<InetAddress>> record = new CompletableFuture<>();
+        closing(() -> record.complete(List.of()));
+        Inquirer inquirer = closing(apple.inquirer(new Dns(name -> record.join()), Duration.ofHours(1), "peers"));
+        Round round = inquirer.round(List.of(pear.address()), answer -> record.complete(List.of()));
+        assertThat(round.answers()).containsExactly(new Answer.Present(pear.address(), pear.presence()));
+    }
+
+    @Test
+    void aHangingLookupEndsNoLaterRoundAndIsNotRepeatedAndItsLateResultCounts() throws IOException {
+        InetSocketAddress seed = refusing();
+        CompletableFuture<List<InetAddress>> first = new CompletableFuture<>();
+        CompletableFuture<List<InetAddress>> later = new CompletableFuture<>();
+        closing(() -> later.complete(List.of()));
+        AtomicInteger lookups = new AtomicInteger();
+        Dns dns = new Dns(name -> (lookups.incrementAndGet() == 1 ? first : later).join());
+        Inquirer inquirer = closing(apple.inquirer(dns, Duration.ofMillis(50), "peers:" + seed.getPort()));
+        for (int i = 0; i < 5; i++)
+            assertThat(inquirer.round(List.of(), answer -> {}).answers()).isEmpty();
+        await("the lookup", () -> lookups.get() > 0);
+        assertThat(lookups).hasValue(1);
+        first.complete(List.of(LOOPBACK));
+        await("the next lookup", () -> inquirer.round(List.of(), answer -> {}).unasked() == 0 && lookups.get() == 2);
+        assertThat(inquirer.round(List.of(), answer -> {}).seeds().get(0).addresses())
+                .containsExactly(seed);
+    }
+
+    @Test
+    void closingEndsARound() throws IOException {
+        Inquirer inquirer = closing(apple.inquirer(TestReplica.HOST, Duration.ofHours(1)));
+        List<InetSocketAddress> further = List.of(program(peer -> inquirer.close()));
+        assertThatThrownBy(() -> inquirer.round(further, answer -> {})).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> inquirer.round(further, answer -> {})).isInstanceOf(CancellationException.class);
+    }
+}

@@ -1,0 +1,138 @@
+package org.quorate.core.join;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.join.auth.ClusterSecret;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Inquirer;
+import org.quorate.core.join.inquiry.Replica;
+import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.server.JoinCounter;
+import org.quorate.core.join.wire.Presence;
+import org.quorate.core.pki.CertificateAuthority;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Identity;
+
+/** A replica with a real join port on loopback, whose state the test sets. */
+public final class TestReplica implements Replica, AutoCloseable {
+    public static final String A = "the-first-secret-of-32-characters";
+    public static final String B = "the-other-secret-of-32-characters";
+    /** In place of the 2 s of an inquiry, which a busy machine can exceed. */
+    static final Duration PATIENT = Duration.ofSeconds(30);
+
+    static final LocalHost HOST = SimpleHost.of("here", "127.0.0.1");
+
+    public final FormationPort port;
+    public volatile String cluster = "";
+    public volatile boolean isWritable;
+    final ClusterSecret secret;
+    final Set<String> roster = ConcurrentHashMap.newKeySet();
+    final List<Presence> askers = new CopyOnWriteArrayList<>();
+    volatile Identity identity;
+    volatile UnaryOperator<Presence> distortion = presence -> presence;
+    private final String name;
+    private final InetSocketAddress address;
+
+    public TestReplica(String name, Identity identity) {
+        this(name, identity, secret(A, ""), PATIENT);
+    }
+
+    TestReplica(String name, Identity identity, ClusterSecret secret, Duration login) {
+        this.name = name;
+        this.identity = identity;
+        this.secret = secret;
+        FormationPort.Bound bound = FormationPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        this.address = bound.address();
+        this.port = bound.open(secret, this, login, JoinWorld.threads());
+    }
+
+    static ClusterSecret secret(String first, String second) {
+        return new ClusterSecret("orchard", first.toCharArray(), second.toCharArray(), JoinWorld.ITERATIONS);
+    }
+
+    static Identity newIdentity() {
+        SecureRandom random = new SecureRandom();
+        return CertificateAuthority.selfSigned(CertificateAuthority.newKey(random), Instant.now(), random);
+    }
+
+    /** Makes the replicas members of one cluster, with each other's keys. */
+    static void unite(TestReplica... members) {
+        for (TestReplica each : members) {
+            each.cluster = Fingerprint.of(members[0].identity.certificate());
+            for (TestReplica other : members) each.roster.add(other.key());
+        }
+    }
+
+    String key() {
+        return Fingerprint.ofKey(identity.certificate());
+    }
+
+    InetSocketAddress address() {
+        return address;
+    }
+
+    long count(JoinCounter counter) {
+        return port.counters().getOrDefault(counter.key(), 0L);
+    }
+
+    Inquirer inquirer(LocalHost host, Duration timeout, String... seeds) {
+        return new Inquirer(List.of(seeds), secret, this, host, timeout, JoinWorld.threads());
+    }
+
+    Answer ask(InetSocketAddress other) {
+        return ask(other, PATIENT);
+    }
+
+    Answer ask(InetSocketAddress other, Duration timeout) {
+        try (Inquirer inquirer = inquirer(HOST, timeout)) {
+            return inquirer.round(List.of(other), answer -> {}).answers().get(0);
+        }
+    }
+
+    @Override
+    public Identity identity() {
+        return identity;
+    }
+
+    @Override
+    public Presence presence() {
+        return distortion.apply(new Presence(
+                name,
+                key(),
+                3,
+                cluster.isEmpty() ? FormationPhase.EMPTY : FormationPhase.FORMED,
+                cluster,
+                cluster.isEmpty() ? 0 : 1,
+                isWritable,
+                address,
+                address,
+                List.of(),
+                List.of()));
+    }
+
+    @Override
+    public boolean isInRoster(String key) {
+        return roster.contains(key);
+    }
+
+    @Override
+    public void askedBy(Presence other) {
+        askers.add(other);
+    }
+
+    @Override
+    public void close() {
+        port.close();
+        secret.close();
+    }
+}
