@@ -39,6 +39,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <jackson.version>2.21.8</jackson.version>
     <bouncycastle.version>1.86</bouncycastle.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <jspecify.version>1.0.1</jspecify.version>
     <lz4.version>1.13.0</lz4.version>

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A process on a host of a {@link CorosyncCluster}, with its output in a file. */
+/** A process on a host in a {@link Sandbox}, with its output in a file. */
 public final class HostProcess {
     private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(10);
 
@@ -17,7 +17,8 @@ public final class HostProcess {
     private final long pid;
     private final Path log;
 
-    HostProcess(Sandbox sandbox, int host, long pid, Path log) {
+    /** Refers to the process {@code pid}, which the shell of {@code sandbox} has started in the background. */
+    public HostProcess(Sandbox sandbox, int host, long pid, Path log) {
         this.sandbox = sandbox;
         this.host = host;
         this.pid = pid;

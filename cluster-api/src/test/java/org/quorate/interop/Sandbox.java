@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * removes its networks. It exits when {@link #close} kills it, or when this JVM ends and so closes its standard input.
  * Thread-safe.
  */
-final class Sandbox implements AutoCloseable {
+public final class Sandbox implements AutoCloseable {
     /** The first options work without root on most systems; root inside a container may need the second. */
     private static final List<String> NAMESPACE_OPTIONS = List.of("-Urnm", "-nm");
 
@@ -42,7 +42,7 @@ final class Sandbox implements AutoCloseable {
      *
      * @throws IllegalStateException with the reason if the system does not allow it
      */
-    static Sandbox open() {
+    public static Sandbox open() {
         StringBuilder refused = new StringBuilder();
         for (String options : NAMESPACE_OPTIONS) {
             Sandbox sandbox = null;
@@ -78,7 +78,7 @@ final class Sandbox implements AutoCloseable {
      * @throws IllegalStateException if the shell has exited, or if the command does not finish within {@code limit};
      *     then the sandbox is closed, because the shell would not accept further commands
      */
-    synchronized CommandResult run(String command, Duration limit) {
+    public synchronized CommandResult run(String command, Duration limit) {
         commandCount++;
         String marker = "@@end-" + commandCount + "@@ ";
         String line = "eval " + quote(command) + " </dev/null 2>&1; printf '\\n%s%d\\n' " + quote(marker) + " $?\n";
@@ -108,7 +108,7 @@ final class Sandbox implements AutoCloseable {
     }
 
     /** Quotes {@code text} as one word of the shell. */
-    static String quote(String text) {
+    public static String quote(String text) {
         return "'" + text.replace("'", "'\\''") + "'";
     }
 

@@ -1,0 +1,52 @@
+package org.quorate.qa.pods;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.qa.pods.Manifest.at;
+import static org.quorate.qa.pods.Manifest.resource;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.Formation;
+
+/** The files in {@code examples/deploy} have the settings that formation depends on. */
+class ManifestTest {
+    @Test
+    void allRunTheSameAgents() {
+        Manifest stateful = Manifest.statefulSet();
+        assertThat(Manifest.compose()).isEqualTo(stateful);
+        assertThat(Manifest.deployment().arguments())
+                .containsAll(stateful.arguments())
+                .contains("--disposable");
+        for (Manifest each : List.of(stateful, Manifest.deployment())) {
+            assertThat(each.option("--seed")).isEqualTo(each.service());
+            assertThat(each.option("--size")).isEqualTo(Integer.toString(each.replicas()));
+            assertThat(each.option("--data-dir")).startsWith(Pods.VOLUME);
+            assertThat(each.option("--secret-file")).startsWith(Pods.SECRETS);
+            assertThat(each.readinessProbe()).containsExactly("ready", "--data-dir=" + each.option("--data-dir"));
+            assertThat(each.grace()).hasSeconds(60);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"statefulset.yaml, StatefulSet", "deployment.yaml, Deployment"})
+    void podsFindEachOtherBeforeTheyAreReadyAndGoOneAtATime(String file, String kind) {
+        Object workload = at(resource(file, kind), "spec");
+        Object service = at(resource(file, "Service"), "spec");
+        assertThat(at(service, "clusterIP")).isEqualTo("None");
+        assertThat(at(service, "publishNotReadyAddresses")).isEqualTo(true);
+        assertThat(at(service, "selector")).isEqualTo(at(workload, "template", "metadata", "labels"));
+        assertThat(at(resource(file, "PodDisruptionBudget"), "spec", "maxUnavailable"))
+                .isEqualTo(1);
+        if (kind.equals("StatefulSet"))
+            assertThat(at(workload, "podManagementPolicy")).isEqualTo("Parallel");
+        else
+            assertThat(at(workload, "strategy", "rollingUpdate")).isEqualTo(Map.of("maxSurge", 1, "maxUnavailable", 0));
+
+        Object probe = at(workload, "template", "spec", "containers", 0, "startupProbe");
+        long seconds = (long) (Integer) at(probe, "periodSeconds") * (Integer) at(probe, "failureThreshold");
+        assertThat(seconds).isGreaterThan(Formation.of("orders").timeout().toSeconds());
+    }
+}

@@ -1,0 +1,96 @@
+package org.quorate.qa.pods;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.cli.Main;
+import org.quorate.interop.Await;
+
+/** The agents of a {@link Manifest} on {@link Pods}. This JVM asks them through the admin sockets in their volumes. */
+public record Replicas(Manifest manifest, Pods pods) implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** Creates the network and a secret, but starts no pod. {@code folder} is that of {@link Pods#open}. */
+    public static Replicas open(Manifest manifest, Path folder) throws IOException {
+        Replicas replicas = new Replicas(manifest, Pods.open(folder, manifest.service()));
+        Path secret = replicas.pods
+                .secrets()
+                .resolve(Path.of(Pods.SECRETS).relativize(Path.of(manifest.option("--secret-file"))));
+        try {
+            Files.writeString(secret, UUID.randomUUID() + "\n");
+            Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+            return replicas;
+        } catch (IOException failure) {
+            replicas.close();
+            throw failure;
+        }
+    }
+
+    /** Returns the agent's command, with further options. */
+    public List<String> command(String... options) {
+        List<String> arguments = new ArrayList<>(manifest.arguments());
+        arguments.addAll(List.of(options));
+        return Pods.java(Main.class, arguments);
+    }
+
+    /** Starts pods with new addresses. */
+    public void start(String... names) {
+        for (String name : names) pods.start(name, command());
+    }
+
+    /** Stops pods at once, with the grace period of the manifest. */
+    public void stop(String... names) {
+        pods.stop(manifest.grace(), names);
+    }
+
+    /** Returns the data directory of a pod, as this JVM sees it. */
+    public Path dataDir(String name) {
+        return pods.volume(name).resolve(Path.of(Pods.VOLUME).relativize(Path.of(manifest.option("--data-dir"))));
+    }
+
+    /** Sends a request that has no progress lines. Throws an {@link AdminException} if there is no agent or it refuses. */
+    public JsonObject ask(String name, String command, JsonObject fields) {
+        return AdminClient.ask(dataDir(name), fields.put("command", command), LIMIT);
+    }
+
+    /** Returns the status of an agent; without fields if none answers. */
+    public JsonObject status(String name) {
+        return answer(name, "status");
+    }
+
+    /** Whether an agent answers that its node is ready. */
+    public boolean isReady(String name) {
+        return answer(name, "ready").isTrue("ready");
+    }
+
+    private JsonObject answer(String name, String command) {
+        try {
+            return ask(name, command, new JsonObject());
+        } catch (AdminException noAgent) {
+            return new JsonObject();
+        }
+    }
+
+    /** Waits until each of these pods is ready, and has as many members as there are names. Returns how long it took. */
+    public Duration awaitCluster(String... names) {
+        return Await.until(
+                LIMIT,
+                List.of(names) + " are one cluster, and ready",
+                pods::report,
+                () -> List.of(names).stream()
+                        .allMatch(name -> status(name).objects("members").size() == names.length && isReady(name)));
+    }
+
+    @Override
+    public void close() {
+        pods.close();
+    }
+}
