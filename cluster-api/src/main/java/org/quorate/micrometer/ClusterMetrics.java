@@ -94,6 +94,11 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
                 () -> node.readiness().isReady() ? 1 : 0);
         gauge(
                 registry,
+                "quorate.formation.clusters",
+                "Formed clusters that this replica has met, including its own",
+                () -> count("formation.clusters"));
+        gauge(
+                registry,
                 "quorate.members",
                 "Members of the present view",
                 () -> node.view().members().size());

@@ -53,6 +53,7 @@ class ClusterMetricsTest {
             new ClusterMetrics(cluster.node(1)).bindTo(registry);
             assertThat(gauge("quorate.quorum", "node", "node-1")).isEqualTo(1);
             assertThat(gauge("quorate.members")).isEqualTo(3);
+            assertThat(gauge("quorate.formation.clusters")).isZero();
             until("link 0 is up", () -> gauge("quorate.link.up", "peer", "2", "link", "0") == 1);
 
             Group group = cluster.node(1).joinGroup("chat", message -> {});
