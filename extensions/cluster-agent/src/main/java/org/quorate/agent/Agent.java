@@ -19,6 +19,7 @@ import org.quorate.ChangeOptions;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
+import org.quorate.Formation;
 import org.quorate.Progress;
 import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.command.ChangeCommands;
@@ -35,13 +36,16 @@ import org.quorate.agent.socket.Failures;
 
 /**
  * Runs one node: starts it, serves the admin socket, prints the events, and stops the node on {@link #stop}. If the
- * data directory contains no cluster, waits until a client creates or joins one. Thread-safe.
+ * data directory contains no cluster, waits until a client creates or joins one, or {@linkplain #form forms} one.
+ * Thread-safe.
  */
 public final class Agent {
     /** How long a client may take for each step; see {@link AdminSocket#open}. */
     static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
     /** How long to wait for a node that is still starting when the agent stops. */
     private static final long START_SECONDS = 5;
+    /** How long a replica pauses before it starts again, so that a failure that repeats causes no busy loop. */
+    private static final long RESTART_SECONDS = 1;
 
     private final Path dataDir;
     private final @Nullable Path conf;
@@ -58,6 +62,7 @@ public final class Agent {
     /** What the start is waiting for; empty if it has not had to wait. */
     private volatile String awaited = "";
 
+    private volatile @Nullable Formation formation;
     private @Nullable AdminSocket socket;
 
     /**
@@ -89,6 +94,19 @@ public final class Agent {
                         this::support,
                         "stop",
                         this::stop));
+    }
+
+    /**
+     * Makes the node one of several identical replicas. The agent waits for their cluster without a timeout, starts the
+     * node again after it was removed or the cluster was lost, and stops after the command {@code leave}. Call this
+     * before {@link #run}.
+     *
+     * @throws IllegalArgumentException if a required setting is missing
+     * @throws IllegalStateException if the agent has a fixed node list
+     */
+    public void form(Formation settings) {
+        if (conf != null) throw new IllegalStateException("an agent with a corosync.conf cannot form a cluster");
+        formation = settings.requireComplete().timeout(Formation.FOREVER);
     }
 
     /** Calls {@code action} with each node that this agent starts. Call this before {@link #run}. */
@@ -164,17 +182,26 @@ public final class Agent {
     }
 
     /** Starts the node. */
-    private synchronized void begin() {
+    private void begin() {
+        begin(new CompletableFuture<>());
+    }
+
+    private synchronized void begin(CompletableFuture<ClusterManager> next) {
         if (ending.isDone()) return;
-        CompletableFuture<ClusterManager> next = new CompletableFuture<>();
         node = next;
         if (Files.exists(confFile())) printState("JOINING", "the node is starting");
         awaited = "";
-        starting = nodes.get()
-                .awaitAddress(ChronoUnit.FOREVER.getDuration())
+        ClusterManager.Builder builder = nodes.get();
+        if (formation != null) builder.formation(formation);
+        starting = builder.awaitAddress(ChronoUnit.FOREVER.getDuration())
                 .onProgress(this::waiting)
                 .startAsync();
         AgentCommands.then(starting, (started, failure) -> {
+            if (failure != null && startsOver(failure)) {
+                beginAgain(failure);
+                next.completeExceptionally(Failures.cause(failure));
+                return;
+            }
             try {
                 if (failure == null) started(started);
                 else if (isWithoutCluster(failure)) awaitCluster(failure);
@@ -187,8 +214,34 @@ public final class Agent {
     }
 
     private void waiting(Progress step) {
-        awaited = step.message();
-        printState("JOINING", step.message());
+        String what = step.step().equals(Formation.WAITING)
+                ? "waiting for its cluster: " + step.message().replaceFirst("\\.$", "")
+                : step.message();
+        if (what.equals(awaited)) return;
+        awaited = what;
+        printState("JOINING", what);
+    }
+
+    private boolean startsOver(Throwable failure) {
+        return formation != null
+                && Failures.cause(failure) instanceof ClusterException ended
+                && (ended.code() == Code.REMOVED || ended.code() == Code.CLUSTER_LOST);
+    }
+
+    /** Starts a replica again, which has already moved the files of its former cluster to a backup. */
+    private void beginAgain(Throwable reason) {
+        CompletableFuture<ClusterManager> next = new CompletableFuture<>();
+        waiting(new Progress("RESTARTING", "starting again: " + Failures.message(reason), 0));
+        node = next;
+        events.setNode(null);
+        AdminSocket open = socket;
+        if (open != null) open.endStreams("the node has left its cluster", Code.NOT_IN_CLUSTER.name());
+        CompletableFuture.runAsync(
+                        () -> begin(next), CompletableFuture.delayedExecutor(RESTART_SECONDS, TimeUnit.SECONDS))
+                .exceptionally(failure -> {
+                    fail(failure);
+                    return null;
+                });
     }
 
     private void started(ClusterManager started) {
@@ -204,13 +257,15 @@ public final class Agent {
         startListeners.forEach(listener -> listener.accept(started));
         AgentCommands.then(started.whenClosed(), (closed, failure) -> {
             // Without a failure, the agent itself has closed the node, or let it leave.
-            if (failure != null && isWithoutCluster(failure)) left(failure);
+            if (failure != null && startsOver(failure)) beginAgain(failure);
+            else if (failure != null && isWithoutCluster(failure)) left(failure);
             else if (failure != null) fail(failure);
         });
     }
 
     private boolean isWithoutCluster(Throwable failure) {
         return conf == null
+                && formation == null
                 && Failures.cause(failure) instanceof ClusterException ended
                 && (ended.code() == Code.NOT_IN_CLUSTER || ended.code() == Code.REMOVED);
     }
@@ -246,12 +301,17 @@ public final class Agent {
         commands.whenStarted(request, (leaving, r) -> leave(leaving, r, options));
     }
 
-    /** Removes the node from its cluster. Then the agent waits for another one. */
+    /** Removes the node from its cluster. Then the agent waits for another one, or stops if it is a replica. */
     private void leave(ClusterManager leaving, AdminRequest request, ChangeOptions options) {
         AgentCommands.then(leaving.admin().with(options).leave(), (report, failure) -> {
             if (failure != null) {
                 request.fail(failure);
                 if (!options.isDryRun() && leaving.whenClosed().isDone()) fail(failure); // its files are still there
+                return;
+            }
+            if (formation != null && !options.isDryRun()) { // its next start would join again
+                request.succeed(ChangeCommands.json(report));
+                stop("the node has left its cluster");
                 return;
             }
             ClusterException gone = new ClusterException(
@@ -271,6 +331,11 @@ public final class Agent {
             throw new AdminException(
                     "this agent was started with --conf, so it cannot create or join a cluster; restart it with"
                             + " --data-dir only",
+                    Code.REFUSED.name());
+        if (formation != null)
+            throw new AdminException(
+                    "this agent was started with --form, so it finds its cluster by itself; 'quorate status' shows how"
+                            + " far it is",
                     Code.REFUSED.name());
         if (!node.isCompletedExceptionally())
             throw new AdminException(
@@ -314,7 +379,8 @@ public final class Agent {
             last = starting;
         }
         try {
-            if (!awaited.isEmpty() && last.cancel(false)) return; // closes the node if it starts just now
+            boolean mayWaitLong = formation != null || !awaited.isEmpty();
+            if (mayWaitLong && last.cancel(false)) return; // closes the node if it starts just now
             last.get(START_SECONDS, TimeUnit.SECONDS).close();
         } catch (TimeoutException slow) {
             last.cancel(false); // closes the node when it has started

@@ -17,10 +17,13 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterManager;
+import org.quorate.Formation;
 import org.quorate.agent.Agent;
 import org.quorate.agent.EventLog;
+import org.quorate.agent.command.LockedJob;
 import org.quorate.agent.command.SupportBundle;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.socket.TemporaryDataDirs;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,11 +34,17 @@ import picocli.CommandLine.Option;
         description = {
             "Runs a node until it receives SIGTERM.",
             "Prints each event as one line of JSON. If the data directory contains no cluster, waits for"
-                    + " 'quorate create' or 'quorate add'."
+                    + " 'quorate create' or 'quorate add'. With --form, forms a cluster with identical replicas instead,"
+                    + " and waits for them as long as it takes."
         })
 final class AgentCommand extends QuorateCommand implements Callable<Integer> {
     /** Stopping takes at most ten seconds if the node is still starting. */
     private static final long STOP_SECONDS = 12;
+    /** How much longer it may take for a replica that leaves its cluster. */
+    private static final long LEAVE_SECONDS = 20;
+
+    @Mixin
+    private FormationOptions replica = new FormationOptions();
 
     @Option(
             names = "--conf",
@@ -75,6 +84,20 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        Optional<Formation> formation = replica.formation();
+        if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
+            throw wrongUsage("--lease-time must be more than 0 and at most 24h");
+        if (formation.isPresent() && optionalDataDir().isEmpty()) {
+            if (!formation.get().isDisposable())
+                throw wrongUsage("--form needs --data-dir D, or --disposable if the data need not outlive the replica");
+            TemporaryDataDirs temporary = TemporaryDataDirs.ofSystem();
+            for (Path former : temporary.leftBehind()) {
+                LockedJob.killFormerJobs(former);
+                temporary.delete(former);
+            }
+            Path own = temporary.create();
+            return run(own, formation, () -> temporary.delete(own));
+        }
         Path dataDir = optionalDataDir()
                 .or(() -> Optional.ofNullable(conf).flatMap(ClusterConfig::readStateDir))
                 .orElseGet(this::dataDir);
@@ -82,16 +105,21 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
             conf = dataDir.resolve("corosync.conf");
             if (!Files.exists(conf)) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
         }
-        if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
-            throw wrongUsage("--lease-time must be more than 0 and at most 24h");
+        return run(dataDir, formation, () -> {});
+    }
+
+    /** {@code cleanUp} runs after the agent has stopped, and before a signal ends the JVM. */
+    private int run(Path dataDir, Optional<Formation> formation, Runnable cleanUp) {
+        long stopSeconds = STOP_SECONDS + (formation.isPresent() ? LEAVE_SECONDS : 0);
         CompletableFuture<Agent.Outcome> ended = new CompletableFuture<>();
         Agent.Outcome outcome = new Agent.Outcome(1, "the agent failed");
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
             Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
+            formation.ifPresent(agent::form);
             for (String group : groups) SharedGroup.harm(group).ifPresent(this::progress);
             groups.forEach(agent::printGroup);
             console.attach(agent, dataDir);
-            Thread onSignal = new Thread(() -> stopAndHalt(agent, ended), "agent-stop");
+            Thread onSignal = new Thread(() -> stopAndHalt(agent, ended, stopSeconds), "agent-stop");
             Runtime.getRuntime().addShutdownHook(onSignal);
             outcome = agent.run(new JsonObject()
                     .put("version", SupportBundle.version())
@@ -99,6 +127,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
                     .put("dataDir", dataDir.toString()));
             remove(onSignal);
         } finally {
+            cleanUp.run();
             ended.complete(outcome);
             console.turnOff();
         }
@@ -119,18 +148,19 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         if (conf != null) builder.config(conf);
         if (nodeId != null) builder.nodeId(nodeId);
         if (leaseTime != null) builder.leaseTime(leaseTime);
+        replica.describeNode(builder);
         attributes.forEach(builder::attribute);
         return builder;
     }
 
     /** Ends the JVM with the agent's exit code; after a signal it would be 128 plus the signal's number. */
-    private static void stopAndHalt(Agent agent, CompletableFuture<Agent.Outcome> ended) {
+    private static void stopAndHalt(Agent agent, CompletableFuture<Agent.Outcome> ended, long stopSeconds) {
         agent.stop("the process received a signal to stop");
         int exitCode = 1;
         try {
-            exitCode = ended.get(STOP_SECONDS, TimeUnit.SECONDS).exitCode();
+            exitCode = ended.get(stopSeconds, TimeUnit.SECONDS).exitCode();
         } catch (ExecutionException | TimeoutException e) {
-            System.err.println("quorate: the node did not stop within " + STOP_SECONDS + " s");
+            System.err.println("quorate: the node did not stop within " + stopSeconds + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -25,7 +25,7 @@ final class GroupCommand extends CommandGroup {
             @Mixin SharedGroup group,
             @Parameters(index = "1", paramLabel = "TEXT", description = "the message") String text) {
         AdminClient.ask(
-                dataDir(),
+                agentDir(),
                 new JsonObject()
                         .put("command", "group send")
                         .put("group", group.name())
@@ -68,7 +68,7 @@ final class GroupCommand extends CommandGroup {
     @Command(name = "members", description = "Lists the members of a group as JSON: the node id and member id of each.")
     int members(@Mixin SharedGroup group) {
         JsonObject answer = AdminClient.ask(
-                dataDir(), new JsonObject().put("command", "group members").put("group", group.name()), TIMEOUT);
+                agentDir(), new JsonObject().put("command", "group members").put("group", group.name()), TIMEOUT);
         out().println(answer);
         return 0;
     }
@@ -96,7 +96,7 @@ final class GroupCommand extends CommandGroup {
                             description = "send it only to the members on the node with this id")
                     int node) {
         JsonObject answer = AdminClient.ask(
-                dataDir(),
+                agentDir(),
                 new JsonObject()
                         .put("command", "group request")
                         .put("group", name)

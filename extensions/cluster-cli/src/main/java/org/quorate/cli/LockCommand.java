@@ -100,7 +100,7 @@ final class LockCommand extends QuorateCommand implements Callable<Integer> {
 
     private int run(CompletableFuture<Integer> exitCode) {
         AdminException lost;
-        try (AdminClient agent = AdminClient.connect(dataDir());
+        try (AdminClient agent = AdminClient.connect(agentDir());
                 GuardedCommand command =
                         gate == null ? GuardedCommand.prepare(words) : GuardedCommand.adopt(gate, words.size())) {
             JobSupervisor supervisor = new JobSupervisor(agent, command);

@@ -3,14 +3,17 @@ package org.quorate.cli;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.json.Printable;
 import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.TemporaryDataDirs;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -55,6 +58,17 @@ abstract class QuorateCommand {
                 .orElseThrow(() -> wrongUsage("Missing option --data-dir D: the data directory of the node"));
     }
 
+    /** Returns the directory of the agent to ask. Without {@code --data-dir}, that of the only disposable agent. */
+    final Path agentDir() {
+        List<Path> running = optionalDataDir().isPresent()
+                ? List.of()
+                : TemporaryDataDirs.ofSystem().inUse();
+        if (running.size() > 1)
+            throw wrongUsage("Several disposable agents are running; choose one with --data-dir: "
+                    + running.stream().map(Path::toString).collect(Collectors.joining(", ")));
+        return running.isEmpty() ? dataDir() : running.get(0);
+    }
+
     /** Prints a message about the progress of the command to standard error. */
     final void progress(String message) {
         err().println("quorate: " + Printable.lines(message));
@@ -73,7 +87,7 @@ abstract class QuorateCommand {
      * returns true or after which the output has failed. Returns this one, or the answer at the end.
      */
     final JsonObject stream(JsonObject request, Predicate<JsonObject> listener) {
-        try (AdminClient client = AdminClient.connect(dataDir())) {
+        try (AdminClient client = AdminClient.connect(agentDir())) {
             client.send(request, TIMEOUT);
             JsonObject line = client.next(TIMEOUT).orElseThrow(client::hungUp);
             while (!line.has("ok") && !listener.test(line) && !out().checkError())
@@ -94,7 +108,7 @@ abstract class QuorateCommand {
      * @return the exit code
      */
     final int ask(JsonObject request, Duration timeout, boolean json, Consumer<JsonObject> listener) {
-        try (AdminClient client = AdminClient.connect(dataDir())) {
+        try (AdminClient client = AdminClient.connect(agentDir())) {
             client.send(request.put("format", json ? "json" : "text"), timeout);
             while (true) {
                 JsonObject line = client.next(timeout)

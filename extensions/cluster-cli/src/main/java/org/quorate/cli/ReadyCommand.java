@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.agent.socket.AdminException;
+import org.quorate.agent.socket.TemporaryDataDirs;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,6 +35,10 @@ final class ReadyCommand extends QuorateCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (wait.compareTo(MAX_WAIT) > 0) throw wrongUsage("--wait must be at most 1h");
         long end = System.nanoTime() + wait.toNanos();
+        // A disposable agent may not have created its directory yet.
+        while (optionalDataDir().isEmpty()
+                && TemporaryDataDirs.ofSystem().inUse().isEmpty()
+                && end - System.nanoTime() > PAUSE.toNanos()) Thread.sleep(PAUSE.toMillis());
         JsonObject answer = ask(end);
         // The agent may not run yet, or may be waiting for a cluster.
         while (!answer.isTrue("ready") && end - System.nanoTime() > PAUSE.toNanos()) {
@@ -46,7 +51,7 @@ final class ReadyCommand extends QuorateCommand implements Callable<Integer> {
 
     private JsonObject ask(long endNanos) {
         Duration left = Duration.ofMillis(Math.max(1, (endNanos - System.nanoTime()) / 1_000_000));
-        try (AdminClient client = AdminClient.connect(dataDir())) {
+        try (AdminClient client = AdminClient.connect(agentDir())) {
             client.send(new JsonObject().put("command", "ready").put("timeoutMillis", left.toMillis()), TIMEOUT);
             return client.next(TIMEOUT.plus(left)).orElseThrow(client::hungUp).without("ok");
         } catch (AdminException noAnswer) {

@@ -43,7 +43,7 @@ final class StoreCommand extends CommandGroup {
             @Option(names = "--latest", description = LATEST) boolean latest,
             @Option(names = "--raw", description = "print exactly the bytes of the value") boolean raw,
             @Option(names = "--json", description = JSON) boolean json) {
-        JsonObject entry = AdminClient.ask(dataDir(), request("get", path).put("latest", latest), TIMEOUT);
+        JsonObject entry = AdminClient.ask(agentDir(), request("get", path).put("latest", latest), TIMEOUT);
         if (json) {
             out().println(entry.without("ok"));
             return 0;
@@ -137,7 +137,7 @@ final class StoreCommand extends CommandGroup {
             @Option(names = "--if-held", paramLabel = "TOKEN", description = IF_HELD) @Nullable Long token,
             @Option(names = "--json", description = JSON) boolean json) {
         if (!recursive
-                && AdminClient.ask(dataDir(), request("get", path), TIMEOUT).isTrue("directory"))
+                && AdminClient.ask(agentDir(), request("get", path), TIMEOUT).isTrue("directory"))
             throw new CliFailure(path + " is a directory; delete it and everything in it with -r");
         return commit(json, token, version, path, step("delete", path));
     }

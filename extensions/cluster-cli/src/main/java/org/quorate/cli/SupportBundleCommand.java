@@ -33,7 +33,7 @@ final class SupportBundleCommand extends QuorateCommand implements Callable<Inte
 
     @Override
     public Integer call() throws IOException {
-        Path dataDir = dataDir();
+        Path dataDir = agentDir();
         List<JsonObject> files = AdminClient.isServing(dataDir)
                 ? AdminClient.ask(dataDir, new JsonObject().put("command", "support-bundle"), TIMEOUT)
                         .objects("files")

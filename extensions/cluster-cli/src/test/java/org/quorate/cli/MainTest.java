@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exit codes and sentences of the command line, without an agent. */
@@ -58,6 +59,27 @@ class MainTest {
         assertThat(out.toString()).isEmpty();
         assertThat(err.toString().lines().toList()).hasSize(2);
         assertThat(err.toString()).startsWith("quorate: ").contains("--help");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --seed a                                                 | --seed needs --form NAME
+            --disposable                                             | --disposable needs --form NAME
+            --node-name a                                            | --node-name needs --form NAME
+            --form a                                                 | --seed HOST[:PORT] and --size N (usually 3) and --secret-file
+            --form a --size 1 --secret-file s --join-only            | --form also needs --seed
+            --form a --size 1 --secret-file s                        | needs --data-dir D, or --disposable
+            --form a --conf c                                        | --conf is for a fixed node list
+            --form a --node-id 1                                     | --node-id is for a fixed node list
+            --form a_b --size 1 --secret-file s                      | --form: the cluster name "a_b" is invalid
+            --form a --size 0 --seed a --secret-file s               | --size: the size 0 is not in 1..32
+            --form a --size 3 --seed http://a --secret-file s        | --seed: a seed is not a URL
+            --form a --size 1 --secret-file s --remove-after 0       | --remove-after: the time after which
+            --form a --size 1 --secret-file s --join-address 0.0.0.0 | --join-address must be HOST or HOST:PORT
+            """)
+    void wrongOptionsOfAReplicaHaveOneMessage(String options, String message) {
+        wrongUsageIsTwoWithASentenceAndAHint("agent " + options);
+        assertThat(err.toString()).contains(message);
     }
 
     @ParameterizedTest

@@ -190,7 +190,8 @@ public final class AgentCommands {
         return request.body().text("format").orElse("json").equals("text");
     }
 
-    private String starting() {
+    /** Returns what the node is doing while {@link #node} is incomplete, as a message without a full stop. */
+    public String starting() {
         String what = awaited.get();
         return what.isEmpty() ? "the node is starting" : "the node is " + what;
     }
@@ -296,7 +297,8 @@ public final class AgentCommands {
         });
     }
 
-    private static String explanation(CompletableFuture<ClusterManager> node) {
-        return node.isDone() ? node.join().quorum().explanation().text() : "The node is still starting.\n";
+    private String explanation(CompletableFuture<ClusterManager> node) {
+        if (node.isDone()) return node.join().quorum().explanation().text();
+        return "The node is " + (awaited.get().isEmpty() ? "still starting" : awaited.get()) + ".\n";
     }
 }

@@ -1,0 +1,151 @@
+package org.quorate.cli;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterManager;
+import org.quorate.Formation;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The agent's options for forming a cluster with identical replicas. */
+final class FormationOptions {
+    /** Options of the agent for a fixed node list. */
+    private static final List<String> EXCLUDED = List.of("--conf", "--node-id", "--resolve-later");
+
+    @Spec
+    private @Nullable CommandSpec own;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    @Option(
+            names = "--form",
+            paramLabel = "NAME",
+            description = "form the cluster of this name with identical replicas, or join it; needs --seed, --size"
+                    + " and --secret-file")
+    private @Nullable String name;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "HOST[:PORT]",
+            description = "where to look for replicas; a name stands for all its addresses; repeatable, or separated"
+                    + " by commas (default port: 5404)")
+    private List<String> seeds = new ArrayList<>();
+
+    @Option(
+            names = "--size",
+            paramLabel = "N",
+            description = "so many replicas found the cluster, and it never shrinks below that by itself; usually 3")
+    private @Nullable Integer size;
+
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            description = "the secret of all replicas: at least 32 random characters, as from 'openssl rand -hex 32'")
+    private @Nullable Path secretFile;
+
+    @Option(
+            names = "--also-accept-file",
+            paramLabel = "FILE",
+            description = "a second secret, while the secret is being replaced")
+    private @Nullable Path alsoAcceptFile;
+
+    @Option(
+            names = "--disposable",
+            description = "the data directory does not outlive the replica, and the store is lost with a majority of"
+                    + " them; without --data-dir, a temporary one is used")
+    private boolean isDisposable;
+
+    @Option(names = "--join-only", description = "never found a cluster, only join one")
+    private boolean isJoinOnly;
+
+    @Option(
+            names = "--remove-after",
+            paramLabel = "TIME",
+            converter = TimeArgument.class,
+            description = "remove a replica that has been absent for so long (default: 5m, with --disposable 30s)")
+    private @Nullable Duration removeAfter;
+
+    @Option(names = "--node-name", paramLabel = "NAME", description = "name of this replica (default: the host name)")
+    private @Nullable String nodeName;
+
+    @Option(
+            names = "--join-address",
+            paramLabel = "HOST[:PORT]",
+            description = "where this replica listens, by TCP and on the next port by UDP (default: the address of"
+                    + " the host name, port 5404)")
+    private @Nullable String joinAddress;
+
+    /** Returns the settings; empty without {@code --form}. Throws a {@link ParameterException} if they are wrong. */
+    Optional<Formation> formation() {
+        if (name == null) {
+            for (OptionSpec each : Objects.requireNonNull(own).options())
+                if (isGiven(each.longestName()))
+                    throw wrongUsage(each.longestName() + " needs --form NAME, the name of the cluster");
+            return Optional.empty();
+        }
+        for (String each : EXCLUDED)
+            if (isGiven(each))
+                throw wrongUsage(each + " is for a fixed node list, but with --form the replicas find each other;"
+                        + " remove one of the two");
+        List<String> missing = new ArrayList<>();
+        if (seeds.isEmpty() && (isJoinOnly || !Objects.equals(size, 1))) missing.add("--seed HOST[:PORT]");
+        if (size == null) missing.add("--size N (usually 3)");
+        if (secretFile == null) missing.add("--secret-file FILE (make one with 'openssl rand -hex 32')");
+        if (size == null || secretFile == null || !missing.isEmpty())
+            throw wrongUsage("--form also needs " + String.join(" and ", missing));
+
+        String cluster = name;
+        int replicas = size;
+        Formation named = checked("--form", () -> Formation.of(cluster));
+        Formation sized = checked("--size", () -> named.size(replicas));
+        Formation seeded = seeds.isEmpty() ? sized : checked("--seed", () -> sized.seeds(seeds.toArray(String[]::new)));
+        Duration absence = removeAfter;
+        Formation all = absence == null ? seeded : checked("--remove-after", () -> seeded.removeAfter(absence));
+        if (alsoAcceptFile != null) all = all.alsoAcceptFile(alsoAcceptFile);
+        if (isDisposable) all = all.disposable();
+        if (isJoinOnly) all = all.joinOnly();
+        joinAddress(); // fails before the agent starts
+        return Optional.of(all.secretFile(secretFile));
+    }
+
+    /** Sets the name and the address of this replica. */
+    void describeNode(ClusterManager.Builder builder) {
+        if (nodeName != null) builder.nodeName(nodeName);
+        joinAddress().ifPresent(address -> builder.joinAddress(address.host(), address.port()));
+    }
+
+    private Optional<Formation.Seed> joinAddress() {
+        try {
+            return Optional.ofNullable(joinAddress).map(Formation.Seed::parse);
+        } catch (IllegalArgumentException invalid) {
+            throw wrongUsage("--join-address must be HOST or HOST:PORT at which the other replicas reach this one,"
+                    + " with a port in 1..65534, such as 10.0.0.11:5404 or [fd00::11]:5404");
+        }
+    }
+
+    private Formation checked(String option, Supplier<Formation> setting) {
+        try {
+            return setting.get();
+        } catch (IllegalArgumentException invalid) {
+            throw wrongUsage(option + ": " + invalid.getMessage());
+        }
+    }
+
+    private boolean isGiven(String option) {
+        return Objects.requireNonNull(command).commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    private ParameterException wrongUsage(String message) {
+        return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
+    }
+}
