@@ -44,6 +44,14 @@ public record NodeConfig(
         return new NodeConfig(id, name, newVotes, addresses, labels);
     }
 
+    /**
+     * Whether the node is a replica of a {@link Formation}, whose entry has {@code NAME.invalid} in place of an address.
+     * {@link Member#addresses} has its present address.
+     */
+    public boolean hasPlaceholder() {
+        return (name + ".invalid").equalsIgnoreCase(addresses.get(0));
+    }
+
     /** Returns the name, or the address on the lowest link if the node has no name. */
     public String displayName() {
         return !name.isEmpty() ? name : addresses.values().stream().findFirst().orElse(id.toString());

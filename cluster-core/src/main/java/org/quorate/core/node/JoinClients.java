@@ -33,7 +33,7 @@ final class JoinClients {
         boolean two = config.nodes().size() == 2;
         boolean arranged = "1".equals(config.quorumOptions().get("two_node"))
                 || config.quorumOptions().keySet().stream().anyMatch(key -> key.startsWith("device."));
-        if (!two || arranged) return Optional.empty();
+        if (!two || arranged || config.nodes().get(0).hasPlaceholder()) return Optional.empty();
         return Optional.of("this cluster has two nodes and is quorate only while both run; add a third node or a quorum"
                 + " device (setQuorumDevice, 'quorate qdevice setup'), so that any one can"
                 + " fail. Two-node mode (setTwoNode, 'quorate set two-node on') lets one node continue alone, but"

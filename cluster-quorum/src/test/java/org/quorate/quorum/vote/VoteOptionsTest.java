@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +158,16 @@ class VoteOptionsTest {
                 .singleElement()
                 .asString()
                 .contains("has no effect");
+    }
+
+    @Test
+    void replicasAreAdvisedOnlyWhatTheirClusterAccepts() {
+        List<NodeConfig> two = List.of(NodeConfig.of(1, "a", "a.invalid"), NodeConfig.of(2, "b", "b.invalid"));
+        QuorumSettings settings = new QuorumSettings(NodeId.of(1), two, new TreeMap<>(), Map.of());
+        assertThat(VoteWarnings.of(VoteOptions.of(settings), settings))
+                .singleElement()
+                .asString()
+                .endsWith("run an odd number of replicas");
     }
 
     @Test

@@ -64,7 +64,7 @@ public final class Console implements AutoCloseable {
                 + ThisHost.inUrl(server.getAddress().getAddress()) + ":"
                 + server.getAddress().getPort() + path;
         this.sessions = new Sessions(Clock.systemUTC(), settings.password);
-        this.live = new LiveData(settings.commands::node);
+        this.live = new LiveData(settings.commands);
         this.operations = new Operations(settings.commands, live, settings.audit);
         List<Route> routes = new Routes(operations, live).all();
         server.createContext(path, new HttpAdapter(new ConsoleApi(routes, sessions, live, settings.hostNames)));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.Registration;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ConfigJson;
 import org.quorate.agent.report.NodeReport;
@@ -34,6 +35,7 @@ final class LiveData implements AutoCloseable {
     private static final long STATUS_SECONDS = 10;
 
     private final Supplier<CompletableFuture<ClusterManager>> node;
+    private final Supplier<String> starting;
     private final EventStreams streams = new EventStreams();
     private final ActivityLog activity = new ActivityLog(streams);
     private final History hour = new History(5);
@@ -52,8 +54,9 @@ final class LiveData implements AutoCloseable {
     private List<?> published = List.of();
     private @Nullable Figures counted;
 
-    LiveData(Supplier<CompletableFuture<ClusterManager>> node) {
-        this.node = node;
+    LiveData(AgentCommands agent) {
+        this.node = agent::node;
+        this.starting = agent::starting;
     }
 
     void start() {
@@ -117,7 +120,7 @@ final class LiveData implements AutoCloseable {
         isRefreshing.set(false);
         CompletableFuture<ClusterManager> present = node.get();
         try {
-            if (!present.isDone()) withoutNode("STARTING", "starting", "the node is starting");
+            if (!present.isDone()) withoutNode("STARTING", "starting", starting.get());
             else if (present.isCompletedExceptionally()) ended(present);
             else {
                 observe(present.join());
@@ -167,7 +170,7 @@ final class LiveData implements AutoCloseable {
             publish(
                     "status",
                     report.json()
-                            .put("config", ConfigJson.settings(status.config()))
+                            .put("config", ConfigJson.settings(status))
                             .put("overview", new Overview(report).json()));
         Figures figures = new Figures(status, messageRate(status));
         Map<String, Integer> series = figures.series();

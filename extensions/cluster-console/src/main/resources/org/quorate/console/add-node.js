@@ -4,11 +4,19 @@ import { api, attempt } from './api.js';
 import { ask, openDialog } from './dialog.js';
 import { duration } from './format.js';
 import { button, found, problemNotes, when } from './parts.js';
-import { nodes, set, state } from './state.js';
+import { isFormation, nodes, set, state } from './state.js';
 
 const TOKEN_SECONDS = 900;
 
+function addReplica() {
+  openDialog('Add a node', (close) => html`<div class="body">
+      <p>Start another replica with the same cluster name, seeds, size and secret. It joins by itself.</p>
+    </div>
+    <footer>${button('Close', close)}</footer>`);
+}
+
 export function addNode() {
+  if (isFormation()) return addReplica();
   const model = { known: nodes().map((node) => node.nodeId), expiresAt: Date.now() + 1000 * TOKEN_SECONDS };
   attempt(model, async () => {
     model.information = (await api('GET /join-info')).joinInfo;

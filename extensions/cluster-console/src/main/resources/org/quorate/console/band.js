@@ -76,8 +76,9 @@ function explanation() {
   switch (bandState()) {
     case 'loading':
     case 'anonymous':
-    case 'starting':
       return nothing;
+    case 'starting':
+      return when(status.why !== 'the node is starting', () => sentence(status.why));
     case 'stale':
       return html`<b>No answer for ${duration((Date.now() - heardAt) / 1000)}.</b>
         ${when(status, () => `This is the state of ${moment(heardAt)}.`)} Trying again.`;

@@ -4,7 +4,7 @@ import { load } from './api.js';
 import * as edits from './edits.js';
 import { sentence } from './format.js';
 import { changeButton, empty, facts, panel, table, warningNotes, when } from './parts.js';
-import { state } from './state.js';
+import { isFormation, state } from './state.js';
 
 const LINKS = [0, 1, 2, 3, 4, 5, 6, 7];
 
@@ -16,7 +16,13 @@ export function configurationPage() {
   return html`${addresses(config)}<div class="two">${settings(config)} ${panel('corosync.conf', file())}</div>`;
 }
 
+function replicas(nodes) {
+  const rows = nodes.map((node) => [node.name, node.addresses[0], node.votes]);
+  return panel('Addresses and votes', table('Addresses', ['Replica', 'Present address', 'Votes'], rows));
+}
+
 function addresses({ nodes, links }) {
+  if (isFormation()) return replicas(nodes);
   const numbers = links.map((each) => each.link);
   const free = LINKS.find((link) => !numbers.includes(link));
   const address = (node, link) =>
@@ -46,8 +52,7 @@ function settings(config) {
     'For each node beyond two': timer('the token coefficient', 'coefficient', config.coefficientMillis),
     'Token timeout in effect': `${config.effectiveTokenMillis} ms`,
     Encryption: editable(`${config.cipher}, ${config.hash}`, 'the encryption', () => edits.editCrypto(config)),
-    'Two-node mode': editable(config.twoNode ? 'on' : 'off', 'two-node mode', () => edits.setTwoNode(!config.twoNode)),
-    'Quorum device': quorumDevice(config),
+    ...(isFormation() ? {} : tieBreakers(config)),
   });
   return panel('Settings', html`${values}
     <div class="actions inside">
@@ -55,6 +60,11 @@ function settings(config) {
       ${changeButton('Reload', edits.reload, { needsQuorum: false })}
     </div>`);
 }
+
+const tieBreakers = (config) => ({
+  'Two-node mode': editable(config.twoNode ? 'on' : 'off', 'two-node mode', () => edits.setTwoNode(!config.twoNode)),
+  'Quorum device': quorumDevice(config),
+});
 
 function quorumDevice({ nodes }) {
   const { cluster, device } = state.status;

@@ -5,7 +5,7 @@ import { openDialog } from './dialog.js';
 import { editAddress, editVotes, removeNode } from './edits.js';
 import { count, duration, millis, moment, percent, sentence } from './format.js';
 import { button, changeButton, facts, when } from './parts.js';
-import { nodeName, nodes, state } from './state.js';
+import { isFormation, nodeName, nodes, state } from './state.js';
 
 export function showNode(id) {
   const view = (close) => {
@@ -32,13 +32,14 @@ function details(node, close) {
   const section = ([number, address]) => {
     const link = links.find((each) => each.peer === node.nodeId && each.link === Number(number));
     const options = { look: 'text', otherwise: address, label: `${address}: change the address on link ${number}` };
-    return html`<h3>Link ${number}: ${action(address, () => editAddress(node, number), options)}</h3>
+    const shown = isFormation() ? address : action(address, () => editAddress(node, number), options);
+    return html`<h3>Link ${number}: ${shown}</h3>
       ${when(link, () => linkFacts(link))}`;
   };
   const own = { 'Node id': node.nodeId, Votes: node.votes, ...software, ...cause(gone) };
   return html`${facts({ ...member?.attributes, ...own })}
     <div class="actions">
-      ${action('Change votes', editVotes)}
+      ${when(!isFormation(), () => action('Change votes', editVotes))}
       ${action(isSelf ? 'Leave the cluster' : 'Remove from the cluster', removeNode, { needsStore: isSelf })}
     </div>
     ${Object.entries(node.addresses).map(section)}`;

@@ -44,6 +44,8 @@ export function set(model, fields) {
 export const isStale = () => state.lost || Date.now() - state.heardAt > STALE_MILLIS;
 export const isAdmin = () => state.session.role === 'admin';
 export const isMember = () => state.status?.state === 'MEMBER';
+/** Whether identical replicas have formed the cluster. It refuses tokens and changes of links and votes. */
+export const isFormation = () => state.status?.config?.formation;
 export const lacksReplicas = () => state.status.store?.lacksMajority && state.status.overview.band !== 'quorate';
 /** Whether the store has been out of order for longer than a change of the membership takes. */
 export const isLastKnown = () =>

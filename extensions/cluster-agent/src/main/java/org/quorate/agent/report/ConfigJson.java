@@ -2,8 +2,10 @@ package org.quorate.agent.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.quorate.CertificateReport;
 import org.quorate.ClusterConfig;
+import org.quorate.ClusterStatus;
 import org.quorate.JoinInfo;
 import org.quorate.LinkConfig;
 import org.quorate.NodeConfig;
@@ -28,6 +30,24 @@ public final class ConfigJson {
                 .put("cipher", config.crypto().cipher().confName())
                 .put("hash", config.crypto().hash().confName())
                 .put("twoNode", "1".equals(config.quorumOptions().get("two_node")));
+    }
+
+    /** Like {@link #settings(ClusterConfig)}, with the present addresses of replicas in place of their placeholders. */
+    public static JsonObject settings(ClusterStatus status) {
+        List<NodeConfig> nodes = status.config().nodes();
+        return settings(status.config())
+                .put(
+                        "nodes",
+                        nodes.stream().map(each -> node(located(each, status))).toList())
+                .put("formation", nodes.stream().anyMatch(NodeConfig::hasPlaceholder));
+    }
+
+    private static NodeConfig located(NodeConfig node, ClusterStatus status) {
+        return Stream.concat(status.view().members().stream(), status.quorum().missing().stream())
+                .filter(member -> node.hasPlaceholder() && member.id().equals(node.id()))
+                .findFirst()
+                .map(member -> new NodeConfig(node.id(), node.name(), node.votes(), member.addresses(), node.labels()))
+                .orElse(node);
     }
 
     private static JsonObject link(LinkConfig link) {
