@@ -46,6 +46,7 @@ class DocumentedCodeTest {
             strings = {
                 "README.md",
                 "docs/getting-started.md",
+                "docs/deploying.md",
                 "docs/operating.md",
                 "docs/store.md",
                 "docs/agent.md",
