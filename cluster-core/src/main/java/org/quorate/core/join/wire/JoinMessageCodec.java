@@ -1,8 +1,6 @@
 package org.quorate.core.join.wire;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -12,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkConfig;
-import org.quorate.core.config.AddressBook;
 import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
@@ -212,9 +209,7 @@ public final class JoinMessageCodec {
         CandidateNode node = request.node();
         node.nodeId().ifPresent(id -> out.with("nodeId", id));
         node.votes().ifPresent(votes -> out.with("votes", votes));
-        request.probed()
-                .ifPresent(own -> out.with("probeAddress", own.getAddress().getHostAddress())
-                        .with("probePort", own.getPort()));
+        request.probed().ifPresent(own -> out.with("probed", NumericAddress.text(own)));
         return out.with("name", node.name())
                 .with("hostName", request.hostName())
                 .with("request", request.certificateRequest())
@@ -239,19 +234,12 @@ public final class JoinMessageCodec {
                 in.stringOrEmpty("hostName", NAME_CHARS),
                 in.string("request", REQUEST_CHARS),
                 readable(in.stringOrEmpty("software", NAME_CHARS)),
-                in.has("probeAddress") ? Optional.of(probed(in)) : Optional.empty());
+                in.has("probed") ? Optional.of(probed(in)) : Optional.empty());
     }
 
     private static InetSocketAddress probed(StrictJson in) throws Malformed {
-        String address = in.string("probeAddress", ADDRESS_CHARS);
-        int port = (int) in.number("probePort", 1, 65_535);
-        try {
-            if (AddressBook.isDigits(address) && AddressBook.isAddress(address))
-                return new InetSocketAddress(InetAddress.getByName(address), port);
-        } catch (UnknownHostException unknownInterface) {
-            // reported below
-        }
-        throw new Malformed("the field probeAddress is not a numeric address");
+        return NumericAddress.parse(in.string("probed", ADDRESS_CHARS))
+                .orElseThrow(() -> new Malformed("the field probed is not a numeric address with a port"));
     }
 
     private static StrictJson problems(StrictJson out, List<Problem> problems) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -51,6 +52,29 @@ class JoinMessageCodecTest {
     void aMessageComesBackAsItWas() throws Malformed {
         for (JoinMessage each : all())
             assertThat(JoinMessageCodec.decode(JoinMessageCodec.encode(each))).isEqualTo(each);
+    }
+
+    @Test
+    void theRealAddressOfAJoiningNodeIsNumericAndSentOnlyWithAPlaceholder() throws Malformed {
+        CandidateNode node = new CandidateNode(
+                "pear",
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                new TreeMap<>(Map.of(0, "pear.invalid")),
+                "",
+                1,
+                false);
+        JoinMessage check =
+                new JoinMessage.Check(new Applicant(node, "", "MIIB", "0.1", NumericAddress.parse("10.77.0.2:5415")));
+        String text = new String(JoinMessageCodec.encode(check), StandardCharsets.UTF_8);
+        assertThat(JoinMessageCodec.decode(text.getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(check);
+        assertThatThrownBy(() -> JoinMessageCodec.decode(
+                        text.replace("10.77.0.2", "pear").getBytes(StandardCharsets.UTF_8)))
+                .isInstanceOf(Malformed.class);
+        assertThat(JoinMessageCodec.encode(new JoinMessage.Check(new Applicant(node, "", "MIIB", "0.1"))))
+                .asString(StandardCharsets.UTF_8)
+                .doesNotContain("probed");
     }
 
     @Test
