@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
@@ -41,6 +43,8 @@ final class ConfigKeeper {
 
     private int reloader;
     private boolean isRemoved;
+    /** Whether the files have got a new node with a placeholder since the last {@link #update}. */
+    private final AtomicBoolean hasNewReplica = new AtomicBoolean();
     /** Since when this node uses an older configuration than its files. */
     private OptionalLong outdatedSince = OptionalLong.empty();
 
@@ -94,6 +98,10 @@ final class ConfigKeeper {
             } else if (isNeeded) {
                 beforeChange.run();
                 files.install(committed);
+                if (Placeholder.isUsedBy(next)
+                        && next.nodes().stream()
+                                .anyMatch(
+                                        node -> here.settings().node(node.id()).isEmpty())) hasNewReplica.set(true);
                 LOG.info(
                         "node {}: the cluster's configuration has changed; version {}",
                         cluster.self(),
@@ -132,6 +140,9 @@ final class ConfigKeeper {
         try {
             Optional<CommittedConfig> committed = CommittedConfig.in(cluster.known());
             committed.ifPresent(this::install);
+            // Replicas join together. No ring forms while one member does not list a node that the others reach.
+            if (hasNewReplica.getAndSet(false)
+                    && committed.filter(this::needsReload).isPresent()) cluster.reloadHere(RELOAD);
             if (committed.isEmpty() || isRemoved || !needsReload(committed.get())) {
                 outdatedSince = OptionalLong.empty();
                 expectReload(0, Duration.ZERO);
