@@ -327,6 +327,16 @@ public interface ClusterManager extends AutoCloseable {
             throw new UnsupportedOperationException("awaitAddress");
         }
 
+        /**
+         * Lets the node start although the host names of other nodes in its node list do not resolve yet. It looks such
+         * names up again every second, and also those of nodes that are not in the view, so it finds a node that returns
+         * under its name with another address. The JVM's cache delays that, by default up to 10 s for a new name and 30
+         * s for a new address. A node in the view keeps its address. This node's own name has to resolve at the start.
+         */
+        default Builder resolveLater() {
+            throw new UnsupportedOperationException("resolveLater");
+        }
+
         /** Tells {@code action} what the start is waiting for, on the thread of the start. It must not block. */
         default Builder onProgress(Consumer<Progress> action) {
             throw new UnsupportedOperationException("onProgress");

@@ -190,6 +190,12 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder resolveLater() {
+        options = options.resolvingLater();
+        return this;
+    }
+
+    @Override
     public NodeBuilder onProgress(Consumer<Progress> action) {
         this.progress = action;
         return this;

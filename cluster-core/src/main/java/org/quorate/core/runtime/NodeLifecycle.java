@@ -23,6 +23,7 @@ import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.runtime.callback.PendingRequests;
 import org.quorate.core.runtime.loop.AddressSource;
 import org.quorate.core.runtime.loop.ConfigReader;
+import org.quorate.core.runtime.loop.NameLookups;
 import org.quorate.core.runtime.loop.NodeDriver;
 import org.quorate.core.runtime.loop.PeerLinks;
 import org.quorate.core.runtime.loop.TransportPlan;
@@ -208,7 +209,9 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
 
     /** Makes the links follow addresses that change without a reload. */
     private void followAddresses(TransportSession session, PeerLinks links) {
-        if (NodeResources.addresses(settings, options).isChanging()) parts.loopQueue.execute(session::connectPromptly);
+        AddressSource source = NodeResources.addresses(settings, options);
+        if (source.isChanging()) parts.loopQueue.execute(session::connectPromptly);
+        if (source.resolvesLater()) new NameLookups(links, session, parts.loopQueue, this::isInView).start(stopping);
         settings.addresses().ifPresent(table -> {
             AtomicBoolean isQueued = new AtomicBoolean();
             Runnable follow = () -> {
@@ -222,6 +225,10 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
             table.attach(self, changed);
             changed.run();
         });
+    }
+
+    private boolean isInView(NodeId node) {
+        return parts.membership.newestView().flatMap(view -> view.member(node)).isPresent();
     }
 
     /** Returns false if the node was closed in the meantime. */

@@ -59,6 +59,12 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
     private @Nullable Integer nodeId;
 
     @Option(
+            names = "--resolve-later",
+            description = "with --conf: start although host names of other nodes do not resolve yet, and look up the"
+                    + " names of missing nodes again")
+    private boolean resolveLater;
+
+    @Option(
             names = "--attribute",
             paramLabel = "NAME=VALUE",
             description = "publish this to the other members; repeatable")
@@ -85,6 +91,8 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Optional<Formation> formation = replica.formation();
+        if (resolveLater && conf == null && nodeId == null)
+            throw wrongUsage("--resolve-later needs --conf FILE, which lists the nodes");
         if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
             throw wrongUsage("--lease-time must be more than 0 and at most 24h");
         if (formation.isPresent() && optionalDataDir().isEmpty()) {
@@ -147,6 +155,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         ClusterManager.Builder builder = ClusterManager.builder().dataDir(dataDir);
         if (conf != null) builder.config(conf);
         if (nodeId != null) builder.nodeId(nodeId);
+        if (resolveLater) builder.resolveLater();
         if (leaseTime != null) builder.leaseTime(leaseTime);
         replica.describeNode(builder);
         attributes.forEach(builder::attribute);

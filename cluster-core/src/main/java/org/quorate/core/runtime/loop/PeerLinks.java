@@ -5,15 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
+import org.quorate.core.config.AddressBook;
 import org.quorate.spi.TransportSession;
 import org.quorate.spi.TransportSettings;
 import org.quorate.spi.TransportSettings.Peer;
@@ -101,19 +100,29 @@ public final class PeerLinks {
         return difference.phrases();
     }
 
-    /** A link that is planned without an address keeps its present one, unless it is listed under another name now. */
+    /**
+     * A link that is planned without an address keeps its present one, unless it is listed under another name now. If
+     * the host name of another peer stands for that address, it is taken to be stale.
+     */
     private TransportSettings withKnownAddresses(TransportSettings planned) {
-        Set<InetSocketAddress> taken = new HashSet<>(planned.localAddresses().values());
-        taken.addAll(addresses(planned).values());
         Map<End, InetSocketAddress> present = addresses(settings);
-        Map<End, InetSocketAddress> kept = new TreeMap<>(ORDER);
+        Map<End, InetSocketAddress> wanted = addresses(planned);
         addresses(planned).forEach((end, listed) -> {
-            InetSocketAddress known = present.get(end);
-            if (!listed.isUnresolved() || known == null || known.isUnresolved()) return;
-            if (source.table().isEmpty()) known = new InetSocketAddress(known.getAddress(), listed.getPort());
-            if (listed.getHostString().equals(name(end)) && taken.add(known)) kept.put(end, known);
+            InetSocketAddress known = present.getOrDefault(end, listed);
+            if (!listed.isUnresolved()
+                    || known.isUnresolved()
+                    || !listed.getHostString().equals(name(end))) return;
+            InetSocketAddress kept =
+                    source.table().isPresent() ? known : new InetSocketAddress(known.getAddress(), listed.getPort());
+            wanted.replaceAll((other, its) -> its.equals(kept) && hasHostName(other) ? unknown(other, its) : its);
+            if (!wanted.containsValue(kept) && !planned.localAddresses().containsValue(kept)) wanted.put(end, kept);
         });
-        return moved(planned, kept);
+        return moved(planned, wanted);
+    }
+
+    /** Whether the link is listed, and not with a numeric address. Any thread. */
+    boolean hasHostName(End end) {
+        return !name(end).isEmpty() && !AddressBook.isDigits(name(end));
     }
 
     /** Applies the entries of the address table, if there is one. */
@@ -202,11 +211,17 @@ public final class PeerLinks {
         return all;
     }
 
+    /** Says that the address is not known. Any thread. */
+    String whyUnknown(End end) {
+        return source.table().isPresent()
+                ? "the address of node " + end.node() + " is not known yet"
+                : "the name " + name(end) + " of node " + end.node()
+                        + " does not resolve yet, or only to the address of another node";
+    }
+
     private LinkStatus withoutAddress(NodeId peer, int number, InetSocketAddress own, PeerLink link) {
         String name = link.address().getHostString();
-        String why = source.table().isPresent()
-                ? "the address of node " + peer + " is not known yet"
-                : "the name " + name + " of node " + peer + " does not resolve to an address of its own yet";
+        String why = whyUnknown(new End(peer, number));
         String remedy = source.table().isPresent()
                 ? "check that the node runs and that its join port can be reached"
                 : "it is looked up again; check DNS or the hosts file";

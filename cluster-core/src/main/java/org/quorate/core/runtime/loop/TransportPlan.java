@@ -184,8 +184,17 @@ public final class TransportPlan {
                                     + link + " cannot be resolved (ip_version "
                                     + versionOf(link).confName()
                                     + "); add it to DNS or the hosts file, or use a numeric address"));
-        if (!missing.isEmpty() && (found.isEmpty() || warnings.isEmpty()))
-            throw new ClusterException(Code.CONFIGURATION_INVALID, missing.get(0));
+        if (!missing.isEmpty() && (found.isEmpty() || warnings.isEmpty())) {
+            boolean hasOption = warnings.isPresent()
+                    && !node.id().equals(self)
+                    && !node.addresses().values().stream().allMatch(AddressBook::isDigits);
+            throw new ClusterException(
+                    Code.CONFIGURATION_INVALID,
+                    missing.get(0)
+                            + (hasOption
+                                    ? ". If the name appears later, start with resolveLater or --resolve-later"
+                                    : ""));
+        }
         for (String each : missing)
             warnings.orElseThrow()
                     .accept(
