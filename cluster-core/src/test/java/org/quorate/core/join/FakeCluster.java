@@ -18,6 +18,7 @@ import org.quorate.core.config.ConfEditor;
 import org.quorate.core.config.ConfWriter;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.EditedConf;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
@@ -32,6 +33,9 @@ import org.quorate.core.pki.Pem;
 
 /** What a cluster decides, in one place that outlives its members. */
 final class FakeCluster implements Admission {
+    /** What it tells admitted nodes. */
+    volatile Optional<FormationPhase> phase = Optional.empty();
+
     private final byte[] key;
     private final SimpleHost host = SimpleHost.of("somewhere", "192.0.2.1");
     private final SortedMap<String, X509Certificate> certificates = new TreeMap<>();
@@ -120,7 +124,7 @@ final class FakeCluster implements Admission {
         if (former != null) revoked.add(Fingerprint.ofKey(former));
         revoked.remove(Fingerprint.ofKey(certificate));
         history.add("admit " + request.node().name());
-        return new Outcome.Admitted(List.of("two nodes have no majority without each other"));
+        return new Outcome.Admitted(List.of("two nodes have no majority without each other"), phase);
     }
 
     @Override

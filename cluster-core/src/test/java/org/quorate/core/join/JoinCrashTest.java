@@ -7,16 +7,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.ClusterException;
+import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.ReplicaDirectory;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
@@ -70,6 +76,29 @@ class JoinCrashTest extends JoinFixture {
             world.assertWhole(data, when);
             world.cluster.remove("pear");
         }
+    }
+
+    @Test
+    void aReplicaThatDiesWhileItJoinsAFormedClusterIsEmptyOrFormed() throws IOException {
+        world.cluster.phase = Optional.of(FormationPhase.FORMED);
+        List<String> steps = joinerSteps();
+        Set<FormationPhase> seen = EnumSet.noneOf(FormationPhase.class);
+        for (int at = steps.indexOf("write .formation.json.new") + 1; at <= steps.size(); at++) {
+            Path data = top.resolve("pear" + at);
+            // the replica has made its directory, which takes a join two steps
+            FailingDisk disk = new FailingDisk(HostDisk.of(top), Fault.POWER_LOSS, at - 2);
+            try (ReplicaDirectory replica = ReplicaDirectory.open(data, HostDisk.of(top), Clock.systemUTC(), false)) {
+                assertThatThrownBy(() ->
+                                world.client(data, disk, JoinWorld.PEAR).join(world.options(), world.credential()))
+                        .isInstanceOf(Killed.class);
+                world.client(data).undoInterrupted();
+                replica.recover();
+                seen.add(replica.phase());
+                assertThat(isWhole(data)).as("step %d", at).isEqualTo(replica.phase() == FormationPhase.FORMED);
+            }
+            world.cluster.remove("pear");
+        }
+        assertThat(seen).containsExactly(FormationPhase.EMPTY, FormationPhase.FORMED);
     }
 
     /** Half a file is the only thing that is different in the middle of a step. */

@@ -67,6 +67,17 @@ class JoinSamplesTest {
                 "admitted",
                 new JoinMessage.Admitted(
                         "totem {\n}\n", secret(3), "authority", secret(2), "own", MEMBERS, List.of("warning")));
+        message(
+                "admitted-formed",
+                new JoinMessage.Admitted(
+                        "totem {\n}\n",
+                        secret(3),
+                        "authority",
+                        secret(2),
+                        "own",
+                        MEMBERS,
+                        List.of(),
+                        Optional.of(FormationPhase.FORMED)));
         message("finished", new JoinMessage.Finished(true));
         message("certify", new JoinMessage.Certify("request"));
         message("certified", new JoinMessage.Certified("authority", "certificate"));
