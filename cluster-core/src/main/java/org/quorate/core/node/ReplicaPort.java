@@ -60,7 +60,8 @@ final class ReplicaPort implements Replica, AutoCloseable {
     /** The port answers from the first call on. Called by one thread. */
     void publish(Presence presence, Identity identity) {
         face = new Face(presence, identity);
-        if (server == null) server = bound.open(secret, this, Inquirer.TIMEOUT, OwnThread.numbered("cluster-formation-port"));
+        if (server == null)
+            server = bound.open(secret, this, Inquirer.TIMEOUT, OwnThread.numbered("cluster-formation-port"));
     }
 
     FormationPort server() {

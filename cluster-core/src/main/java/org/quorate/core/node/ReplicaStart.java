@@ -35,6 +35,7 @@ import org.quorate.core.formation.OwnPlace;
 import org.quorate.core.formation.engine.ReplicaSettings;
 import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.store.lease.LeaseTimes;
@@ -119,6 +120,7 @@ final class ReplicaStart {
             directory = ReplicaDirectory.open(dataDir, HostDisk.of(dataDir), environment.clock(), isTemporary);
             secret = secret();
             if (directory.phase() == FormationPhase.EMPTY) secret.prepare();
+            OwnThread.start("cluster-warm-up", JoinConnection::warmUp);
             Optional<String> formerName = recover(directory);
             Optional<ReplicaMemory> former = directory.memory();
             taken = take(former.map(ReplicaMemory::joinPort).orElse(0));
