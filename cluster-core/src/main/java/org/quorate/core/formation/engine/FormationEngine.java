@@ -15,8 +15,8 @@ import org.quorate.engine.Effects;
 import org.quorate.engine.Engine;
 
 /**
- * Decides for one replica, from its start to its end, how it gets into a formed cluster and stays there. Confined to one
- * thread. The first input is {@link FormationInput.Start}.
+ * Decides for one replica, from its start to its end, how it gets into a formed cluster and stays there. Confined to
+ * one thread. The first input is {@link FormationInput.Start}.
  *
  * <pre>
  * EMPTY  to TRIAL    it creates a cluster, or joins one on trial        {@link Founding}
@@ -198,7 +198,7 @@ public final class FormationEngine implements Engine<FormationInput, FormationEf
         }
     }
 
-    /** Discards the files without abandoning the cluster. A node that the application has got cannot go on after that. */
+    /** Discards the files without abandoning the cluster. If the application has the node, the replica ends. */
     private void discard(ClusterException.Code code, String reason) {
         replica.discardReason = reason;
         if (closedAt >= 0) ending = new FormationEffect.Closed();

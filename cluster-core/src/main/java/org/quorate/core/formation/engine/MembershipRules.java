@@ -24,8 +24,8 @@ public final class MembershipRules {
     /**
      * Decides on a join.
      *
-     * @param isFormed whether the store has the outcome {@link Outcome#FORMED}. The joiner's phase follows from the same
-     *     reading
+     * @param isFormed whether the store has the outcome {@link Outcome#FORMED}. The joiner's phase follows from the
+     *     same reading
      * @param view the members of the ring
      */
     public static Verdict admit(

@@ -1,6 +1,5 @@
 package org.quorate.core.formation.engine;
 
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.NumericAddress;
 import org.quorate.core.join.wire.Presence;
 
 /**
@@ -54,9 +54,9 @@ final class Messages {
             parts.add(some(unresolved, each -> plain(each.name(), 4 * MAX_NAME))
                     + (unresolved.size() == 1 ? " has" : " have") + " no address. " + KUBERNETES);
         if (parts.size() == 1 && !settings.isJoinOnly())
-            parts.add(
-                    "all addresses of the seeds have answered. Start more replicas, and check that the seeds name them. "
-                            + KUBERNETES);
+            parts.add("all addresses of the seeds have answered. Start more replicas, and check that the seeds name"
+                    + " them. "
+                    + KUBERNETES);
         return String.join("; ", parts);
     }
 
@@ -79,9 +79,9 @@ final class Messages {
         List<Answer.Missing> these =
                 missing.stream().filter(each -> each.why() == why).toList();
         if (these.isEmpty()) return;
-        String where = some(these, each -> address(each.address()));
-        String withEvidence =
-                some(these, each -> address(each.address()) + " (" + plain(each.evidence(), MAX_EVIDENCE) + ")");
+        String where = some(these, each -> NumericAddress.text(each.address()));
+        String withEvidence = some(
+                these, each -> NumericAddress.text(each.address()) + " (" + plain(each.evidence(), MAX_EVIDENCE) + ")");
         parts.add(
                 switch (why) {
                     case SILENT ->
@@ -105,7 +105,7 @@ final class Messages {
 
     static String sameName(List<Answer.Present> namesakes, ReplicaSettings settings) {
         return "the name " + settings.name() + " is also used by the replica at "
-                + some(namesakes, each -> address(each.address()))
+                + some(namesakes, each -> NumericAddress.text(each.address()))
                 + ". This one waits until that one is gone; give each replica its own host name or node name";
     }
 
@@ -134,7 +134,8 @@ final class Messages {
                         List.copyOf(names.entrySet()),
                         each -> plain(each.getKey(), CLUSTER_ID_CHARS) + " ("
                                 + some(each.getValue(), name -> plain(name, MAX_NAME)) + ")")
-                + ". They never merge. Choose one to keep, then stop the other replicas and empty their data directories";
+                + ". They never merge. Choose one to keep, then stop the other replicas and empty their"
+                + " data directories";
     }
 
     static String readOnlyCluster(List<Answer.Present> members, ReplicaSettings settings) {
@@ -172,7 +173,8 @@ final class Messages {
                         + " it is gone; if both are meant to run, give each its own host name or node name";
             case OTHER ->
                 "found the cluster, but the join has failed and is tried again: " + evidence
-                        + " (this replica uses TCP " + address(settings.join()) + " and UDP " + address(settings.link())
+                        + " (this replica uses TCP " + NumericAddress.text(settings.join()) + " and UDP "
+                        + NumericAddress.text(settings.link())
                         + ")";
         };
     }
@@ -181,7 +183,7 @@ final class Messages {
         return "the new cluster is on trial with " + voters.size() + " of " + settings.size() + " voters"
                 + (voters.isEmpty() ? "" : " (" + names(voters) + ")") + ", and starts over after " + time(patience)
                 + " without a new one. If none comes, see the logs of the other replicas, and check that UDP reaches "
-                + address(settings.link());
+                + NumericAddress.text(settings.link());
     }
 
     static String confirming(ReplicaSettings settings) {
@@ -196,7 +198,7 @@ final class Messages {
     static String stuck(List<ListedNode> absent, ReplicaSettings settings) {
         return "cannot find out whether the new cluster was formed, because its store is read-only"
                 + (absent.isEmpty() ? "" : " without " + names(absent))
-                + ". Start the other nodes, and check that UDP reaches " + address(settings.link())
+                + ". Start the other nodes, and check that UDP reaches " + NumericAddress.text(settings.link())
                 + ". If their data is lost for good, stop this replica and empty " + settings.directory()
                 + "; its application has not used the cluster";
     }
@@ -222,18 +224,11 @@ final class Messages {
     }
 
     private static String replica(Answer.Present peer) {
-        return name(peer.presence()) + " at " + address(peer.address());
+        return name(peer.presence()) + " at " + NumericAddress.text(peer.address());
     }
 
     private static String names(List<ListedNode> nodes) {
         return some(nodes, each -> plain(each.name(), MAX_NAME));
-    }
-
-    private static String address(InetSocketAddress address) {
-        String host = address.isUnresolved()
-                ? plain(address.getHostString(), MAX_NAME)
-                : address.getAddress().getHostAddress();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     /** Lists the first few items in the order of their texts, and counts the rest. */

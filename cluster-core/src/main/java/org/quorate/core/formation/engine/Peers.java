@@ -31,18 +31,21 @@ final class Peers {
         this.replica = replica;
     }
 
-    /** Notes a presence that has just arrived, and returns the former one of that key. */
+    /** Notes a presence that has just arrived, and returns the former one of that key; itself if it is no news. */
     @Nullable
     Presence hear(Answer.Present answer) {
         Presence peer = answer.presence();
-        Heard former = byKey.put(peer.key(), new Heard(answer, replica.now()));
+        Heard former = byKey.get(peer.key());
+        // The phase of a key only advances, so this presence was overtaken on its way.
+        if (former != null && former.answer.presence().phase().compareTo(peer.phase()) > 0) return peer;
+        byKey.put(peer.key(), new Heard(answer, replica.now()));
         if (former != null && former.answer.presence().equals(peer)) return peer;
         byKey.values().removeIf(each -> !each.answer.equals(answer) && isSamePlace(each.answer.presence(), peer));
         if (byKey.size() > MAX_PEERS) byKey.remove(byKey.keySet().iterator().next());
         return former == null ? null : former.answer.presence();
     }
 
-    /** Notes the answers of a round. They can be older than what has arrived since it began, and do not replace that. */
+    /** Notes the answers of a round. They do not replace what has arrived since it began, which can be newer. */
     void endRound(Collection<Answer.Present> answers, long begunAt) {
         long forgotten = replica.now() - MEMORY.toNanos();
         answeredAt.values().removeIf(at -> at <= forgotten);

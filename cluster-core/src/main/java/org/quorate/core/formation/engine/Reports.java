@@ -21,7 +21,7 @@ final class Reports {
     private final Map<String, Long> loggedAt = new HashMap<>();
     private String message = "";
     private boolean wasRoutine;
-    private long lastLineAt;
+    private long lastLineAt = -1;
     private Set<String> clusters = Set.of();
 
     Reports(Replica replica) {
@@ -30,6 +30,7 @@ final class Reports {
 
     /** Reports the present reason to wait. A routine step is logged only as a reminder. */
     void waiting(String reason, boolean isRoutine) {
+        if (lastLineAt < 0) lastLineAt = replica.now();
         boolean isNew = !reason.equals(message);
         boolean shouldLog = replica.hasPassed(REMINDER, lastLineAt);
         if (!isNew && !shouldLog && isRoutine == wasRoutine) return;

@@ -35,13 +35,13 @@ final class Rounds {
     }
 
     void askIn(Duration delay) {
-        dueAt = Math.min(dueAt, replica.now() + delay.toNanos());
+        dueAt = Math.min(dueAt, Math.max(replica.now() + delay.toNanos(), begunAt + LEAST_GAP.toNanos()));
     }
 
     /** Something has changed that the round under way may not show. */
     void hurry() {
         hasNews = true;
-        dueAt = Math.min(dueAt, begunAt + LEAST_GAP.toNanos());
+        askIn(Duration.ZERO);
     }
 
     /** A founder calls the others only when it can admit them. */

@@ -2,7 +2,6 @@ package org.quorate.core.formation.engine;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.quorate.core.join.inquiry.Answer;
 
@@ -98,9 +97,13 @@ final class Startup {
         return members;
     }
 
-    /** A writable member has the newest configuration, so those come first. */
+    /** The first answer counts. A writable member has the newest configuration, so any other is a last resort. */
     private void fetch(List<Answer.Present> members) {
-        members.sort(Comparator.comparing(each -> !each.presence().isWritable()));
-        replica.run(Task.FETCH, new FormationEffect.Fetch(List.copyOf(members)), Duration.ZERO);
+        List<Answer.Present> writable =
+                members.stream().filter(each -> each.presence().isWritable()).toList();
+        replica.run(
+                Task.FETCH,
+                new FormationEffect.Fetch(writable.isEmpty() ? List.copyOf(members) : writable),
+                Duration.ZERO);
     }
 }

@@ -1,4 +1,4 @@
-/** The rules by which identical replicas found one cluster and keep it. Pure; see {@code docs/internals/formation.md}. */
+/** How identical replicas found one cluster and keep it. Pure; see {@code docs/internals/formation.md}. */
 @NullMarked
 package org.quorate.core.formation.engine;
 
