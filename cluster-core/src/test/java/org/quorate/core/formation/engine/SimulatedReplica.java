@@ -1,0 +1,560 @@
+package org.quorate.core.formation.engine;
+
+import static org.quorate.core.config.FormationPhase.BOUND;
+import static org.quorate.core.config.FormationPhase.FORMED;
+import static org.quorate.core.config.FormationPhase.TRIAL;
+import static org.quorate.core.formation.engine.FormationWorld.MS;
+import static org.quorate.core.formation.engine.FormationWorld.SECOND;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.quorate.ClusterException;
+import org.quorate.NodeId;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.formation.engine.FormationInput.Refusal;
+import org.quorate.core.formation.engine.MembershipRules.Verdict;
+import org.quorate.core.formation.engine.SimulatedCluster.Config;
+import org.quorate.core.formation.engine.SimulatedCluster.Data;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.Presence;
+
+/** One process: a real engine, and a host that carries out its effects in the simulated world. */
+final class SimulatedReplica implements FormationEffect.Host {
+    final FormationWorld.Pod pod;
+    final Directory directory;
+    final ReplicaSettings settings;
+    final Map<NodeId, InetSocketAddress> table = new HashMap<>();
+    /** The lines of its log. */
+    final List<String> log = new ArrayList<>();
+
+    boolean isAlive = true;
+    boolean isFormed;
+    boolean isClosing;
+    int rounds;
+    int clusters;
+    String waiting = "";
+    Presence presence;
+    Round lastRound;
+    /** The last state that the engine was shown. */
+    NodeState shown = NodeState.STOPPED;
+    /** Null unless its node is in a ring. */
+    SimulatedCluster.Ring ring;
+    /** Those of its node when that was last started. */
+    String nodeKey;
+
+    NodeId nodeId;
+
+    private final FormationWorld world;
+    private final FormationEngine engine;
+    private final List<FormationEffect> effects = new ArrayList<>();
+    /** The cluster of its node while that runs. */
+    private SimulatedCluster cluster;
+
+    private long wakeAt = Long.MAX_VALUE;
+    private long askedAt = -SECOND;
+    private boolean isAsking;
+    private boolean isObserving;
+    private boolean hasTimedOut;
+
+    SimulatedReplica(FormationWorld world, FormationWorld.Pod pod, ReplicaSettings settings) {
+        this.world = world;
+        this.pod = pod;
+        this.directory = pod.directory;
+        this.settings = settings;
+        this.engine = new FormationEngine(settings);
+    }
+
+    void start() {
+        step(new FormationInput.Start(
+                directory.identity, directory.roster(), directory.abandoned, directory.lastAddresses));
+        if (directory.identity.phase() == BOUND) plantTimeout();
+    }
+
+    void close() {
+        isClosing = true;
+        if (world.fault == PlantedFault.NO_FLOOR
+                && isFormed
+                && cluster != null
+                && cluster.canCommit(this)
+                && ring.members().size() > 1) {
+            cluster.remove(this, new ListedNode(nodeId, settings.name(), nodeKey));
+            step(new FormationInput.Removed());
+        }
+        step(new FormationInput.Close());
+    }
+
+    void die() {
+        isAlive = false;
+        stopNode();
+    }
+
+    private void stopNode() {
+        if (cluster == null) return;
+        cluster.running.remove(this);
+        cluster.disturb();
+        cluster = null;
+        ring = null;
+        shown = NodeState.STOPPED;
+    }
+
+    private void step(FormationInput input) {
+        if (!isAlive) return;
+        engine.step(world.now(), input, effects::add);
+        perform();
+    }
+
+    private void perform() {
+        for (FormationEffect effect : effects) {
+            world.beforeEffect(this, effect);
+            if (!isAlive) return;
+            effect.applyTo(this);
+        }
+        effects.clear();
+        arm();
+    }
+
+    private void arm() {
+        long deadline = engine.deadlineNanos();
+        if (deadline >= wakeAt) return;
+        wakeAt = deadline;
+        world.simulation.at(deadline, () -> {
+            if (!isAlive || wakeAt != deadline) return;
+            wakeAt = Long.MAX_VALUE;
+            engine.tick(world.now(), effects::add);
+            perform();
+        });
+    }
+
+    private void after(long delay, Runnable action) {
+        world.simulation.after(delay, () -> {
+            if (isAlive) action.run();
+        });
+    }
+
+    private void report(FormationInput input) {
+        after(world.delay(5, 1000), () -> step(input));
+    }
+
+    private void fail(Task task, String message) {
+        after(world.delay(100, 5000), () -> step(new FormationInput.Failed(task, message)));
+    }
+
+    /** Shows the engine the present state of its node, a little later. */
+    void observe() {
+        if (isObserving) return;
+        isObserving = true;
+        after(0, () -> {
+            SimulatedCluster of = cluster;
+            NodeState state = of == null ? shown : planted(of.stateOf(this));
+            if (state.equals(shown)) {
+                isObserving = false;
+                return;
+            }
+            after(world.delay(5, 300), () -> {
+                isObserving = false;
+                if (cluster == of) {
+                    shown = state;
+                    step(new FormationInput.Observed(state));
+                }
+                observe();
+            });
+        });
+    }
+
+    private NodeState planted(NodeState state) {
+        Set<NodeId> bound = state.bound();
+        boolean isEnough = world.fault == PlantedFault.FORMED_WITHOUT_BINDING
+                || (world.fault == PlantedFault.FORMED_BY_MAJORITY && 2 * bound.size() > settings.size());
+        if (!isEnough && !hasTimedOut) return state;
+        return new NodeState(
+                state.view(),
+                state.replicas(),
+                state.isWritable(),
+                state.isReady(),
+                isEnough ? Set.copyOf(directory.config.ids()) : bound,
+                hasTimedOut ? Outcome.ABANDONED : state.outcome());
+    }
+
+    private void plantTimeout() {
+        if (world.fault != PlantedFault.BOUND_GIVES_UP_BY_TIMEOUT) return;
+        Identity bound = directory.identity;
+        after(60 * SECOND, () -> {
+            hasTimedOut = directory.identity.equals(bound);
+            observe();
+        });
+    }
+
+    /** Writes a newer configuration, and reloads it. */
+    void install(Config config) {
+        directory.config = config;
+        table.keySet().retainAll(config.ids());
+        if (cluster != null) {
+            cluster.disturb();
+            observe();
+        }
+        after(world.delay(2, 300), () -> {
+            if (config.equals(directory.config)) step(new FormationInput.Listed(config.nodes()));
+        });
+    }
+
+    void learnOfRemoval() {
+        String key = nodeKey;
+        after(world.delay(50, 2000), () -> {
+            if (directory.identity.key().equals(key)) step(new FormationInput.Removed());
+        });
+    }
+
+    @Override
+    public void publish(Presence next) {
+        Identity said = new Identity(next.key(), next.phase(), next.cluster(), next.nodeId());
+        // A join or a discard may just have changed the disk.
+        if (said.key().equals(directory.identity.key()) && !said.cluster().isEmpty())
+            world.check(said.equals(directory.identity), "a phase is published before it is on the disk");
+        world.check(next.abandoned().equals(directory.abandoned), "a proof is published before it is on the disk");
+        presence = world.fault != PlantedFault.NO_ABANDONED_IN_PRESENCE
+                ? next
+                : new Presence(
+                        next.name(),
+                        next.key(),
+                        next.size(),
+                        next.phase(),
+                        next.cluster(),
+                        next.nodeId(),
+                        next.isWritable(),
+                        next.join(),
+                        next.link(),
+                        next.others(),
+                        List.of());
+    }
+
+    @Override
+    public void ask(List<InetSocketAddress> further) {
+        world.check(!isAsking, "two rounds are under way");
+        world.check(world.now() - askedAt >= Rounds.LEAST_GAP.toNanos(), "rounds follow each other too fast");
+        isAsking = true;
+        askedAt = world.now();
+        rounds++;
+        Round.Seed seed = new Round.Seed("peers", world.resolve(pod));
+        Set<InetSocketAddress> all = new LinkedHashSet<>(seed.addresses());
+        all.addAll(further);
+        List<Answer> answers = new ArrayList<>();
+        Runnable end = () -> {
+            if (answers.size() < all.size()) return;
+            isAsking = false;
+            lastRound = new Round(List.of(seed), answers, 0);
+            step(new FormationInput.RoundEnded(planted(lastRound)));
+        };
+        if (all.isEmpty()) after(MS, end);
+        for (InetSocketAddress address : all) inquire(address, answers, end);
+    }
+
+    private Round planted(Round round) {
+        if (world.fault != PlantedFault.SILENCE_IS_IGNORED) return round;
+        List<Answer> present = round.answers().stream()
+                .filter(Answer.Present.class::isInstance)
+                .toList();
+        return new Round(
+                List.of(new Round.Seed(
+                        "peers", present.stream().map(Answer::address).toList())),
+                present,
+                0);
+    }
+
+    private void inquire(InetSocketAddress address, List<Answer> answers, Runnable end) {
+        Presence own = presence;
+        long there = world.delay(20, 900);
+        // The question arrives even if this process has ended meanwhile.
+        world.simulation.after(there, () -> {
+            SimulatedReplica peer = world.reach(pod, address);
+            Answer answer = peer == null ? world.missing(address) : new Answer.Present(address, peer.presence);
+            if (peer != null && peer != this) peer.step(new FormationInput.Asked(own));
+            after(peer == null && world.dropsPackets ? 2 * SECOND - there : world.delay(20, 900), () -> {
+                answers.add(answer);
+                step(new FormationInput.Answered(answer));
+                if (isAlive) end.run();
+            });
+        });
+    }
+
+    @Override
+    public void setAddress(NodeId node, InetSocketAddress link) {
+        world.promises.onAddress(this, node, link);
+        table.values().remove(link);
+        table.put(node, link);
+        if (cluster != null) cluster.disturb();
+    }
+
+    @Override
+    public void writePhase(FormationPhase phase) {
+        directory.identity = directory.identity.in(phase);
+        if (phase == BOUND) plantTimeout();
+    }
+
+    @Override
+    public void writeAbandoned(List<String> all) {
+        directory.abandoned = all;
+        world.promises.onAbandoned(directory.cluster);
+    }
+
+    @Override
+    public void writeLastAddresses(Map<NodeId, InetSocketAddress> addresses) {
+        directory.lastAddresses = addresses;
+    }
+
+    @Override
+    public void create() {
+        world.promises.onCreate(this);
+        after(world.delay(100, 3000), () -> {
+            if (world.fails()) {
+                fail(Task.CREATE, "the disk is full");
+                return;
+            }
+            String key = world.newKey();
+            SimulatedCluster created = world.newCluster(settings.name(), key);
+            directory.enter(created, created.committed.config(), key, NodeId.of(1), TRIAL);
+            directory.data = created.committed;
+            became();
+        });
+    }
+
+    private void became() {
+        FormationInput became = new FormationInput.Became(directory.identity, directory.roster());
+        after(world.delay(5, 1000), () -> {
+            askedAt = -SECOND; // the others learn of a new identity at once
+            step(became);
+        });
+    }
+
+    @Override
+    public void join(InetSocketAddress address, Presence pinned) {
+        world.check(!directory.abandoned.contains(pinned.cluster()), "it joins a cluster that it has given up");
+        String key = directory.identity.key();
+        // The member goes on even if this process has ended meanwhile.
+        world.simulation.after(world.delay(200, 3000), () -> {
+            SimulatedReplica member = world.reach(pod, address);
+            SimulatedCluster of = member == null ? null : member.cluster;
+            if (of == null || !member.nodeKey.equals(pinned.key()) || !of.canCommit(member)) {
+                fail(Task.JOIN, "the member does not answer, or has no quorum");
+            } else if (!world.carriesUdp(pod, member.pod)) {
+                fail(Task.JOIN, "no probe has arrived at UDP port 5405");
+            } else {
+                beAdmitted(member, of, key);
+            }
+        });
+    }
+
+    private void beAdmitted(SimulatedReplica member, SimulatedCluster of, String key) {
+        boolean wasFormed = of.isFormed();
+        Verdict verdict = MembershipRules.admit(
+                wasFormed,
+                member.settings.size(),
+                of.committed.config().nodes(),
+                member.ring.view(),
+                settings.name(),
+                key);
+        if (verdict == Verdict.FULL || verdict == Verdict.NAME_ONLINE) {
+            report(new FormationInput.Failed(Task.JOIN, Refusal.valueOf(verdict.name()), "refused"));
+            return;
+        }
+        if (!change(Task.JOIN, member, through -> of.admit(through, verdict, settings.name(), key))) return;
+        Config config = of.committed.config();
+        ListedNode listed = config.named(settings.name());
+        FormationPhase phase = wasFormed && world.fault != PlantedFault.JOINS_FORMED_CLUSTER_ON_TRIAL ? FORMED : TRIAL;
+        after(world.delay(50, 3000), () -> {
+            if (world.fails()) {
+                undoJoin(member, of, listed);
+                return;
+            }
+            directory.enter(of, config, key, listed.id(), phase);
+            became();
+        });
+    }
+
+    /** The member removes a joiner that has undone its join.  */
+    private void undoJoin(SimulatedReplica member, SimulatedCluster of, ListedNode listed) {
+        if (member.cluster == of
+                && of.canCommit(member)
+                && of.committed.config().nodes().contains(listed)
+                && (!of.isFormed() || of.keepsFloor(member.settings.size(), listed.id()))) {
+            of.remove(member, listed);
+        }
+        fail(Task.JOIN, "the disk is full");
+    }
+
+    /** Makes a change and returns true, or leaves it undecided: it takes effect now, later or never. */
+    private boolean change(Task task, SimulatedReplica through, Consumer<SimulatedReplica> change) {
+        if (!world.fails()) {
+            change.accept(through);
+            return true;
+        }
+        SimulatedCluster of = through.cluster;
+        Config edited = of.committed.config();
+        if (world.random.nextBoolean())
+            of.decideLater(any -> {
+                if (of.committed.config().equals(edited)) change.accept(any);
+            });
+        fail(task, "the result is not known");
+        return false;
+    }
+
+    @Override
+    public void fetch(List<Answer.Present> members) {
+        after(world.delay(50, 4000), () -> {
+            List<Answer.Present> left = new ArrayList<>(members);
+            while (!left.isEmpty()) {
+                Answer.Present each = left.remove(world.random.nextInt(left.size()));
+                SimulatedReplica member = world.reach(pod, each.address());
+                if (member == null || member.cluster != directory.cluster) continue;
+                Config theirs = member.directory.config;
+
+                String key = directory.identity.key();
+                if (theirs.lists(key)) {
+                    if (theirs.version() > directory.config.version()) {
+                        install(theirs);
+                        step(new FormationInput.Listed(theirs.nodes()));
+                    }
+                } else if (member.cluster.canCommit(member)
+                        && !member.cluster.committed.config().lists(key)) {
+                    step(new FormationInput.Removed());
+                } else continue;
+                report(new FormationInput.Done(Task.FETCH));
+                return;
+            }
+            fail(Task.FETCH, "no member has answered");
+        });
+    }
+
+    @Override
+    public void startNode() {
+        world.check(cluster == null, "the node is started twice");
+        after(world.delay(200, 3000), () -> {
+            if (world.fails()) {
+                fail(Task.START, "the UDP port is busy");
+                return;
+            }
+            cluster = directory.cluster;
+            nodeKey = directory.identity.key();
+            nodeId = directory.id();
+            cluster.running.add(this);
+            cluster.disturb();
+            report(new FormationInput.Done(Task.START));
+        });
+    }
+
+    @Override
+    public void discard(String reason) {
+        log.add(reason);
+        world.promises.onDiscard(this, reason);
+        stopNode();
+        table.clear();
+        hasTimedOut = false;
+        after(world.delay(50, 3000), () -> {
+            directory.empty(world.newKey());
+            world.promises.checkWorking();
+            became();
+        });
+    }
+
+    @Override
+    public void putBound(NodeId node) {
+        world.check(directory.identity.phase() == BOUND, "a binding is put before it is on the disk");
+        put(data -> {
+            Set<NodeId> bound = new HashSet<>(data.bound());
+            bound.add(node);
+            return new Data(data.config(), data.voters(), bound, data.outcome());
+        });
+    }
+
+    @Override
+    public void putOutcome(Outcome outcome) {
+        if (outcome == Outcome.ABANDONED && world.fault == PlantedFault.NO_OUTCOME_ABANDONED) fail(Task.PUT, "planted");
+        else
+            put(data -> data.outcome() == Outcome.OPEN
+                    ? new Data(data.config(), data.voters(), data.bound(), outcome)
+                    : data);
+    }
+
+    private void put(UnaryOperator<Data> change) {
+        SimulatedCluster of = cluster;
+        after(world.delay(10, 2000), () -> {
+            if (cluster == of && of.canCommit(this) && !world.fails()) {
+                of.commit(change);
+                report(new FormationInput.Done(Task.PUT));
+                return;
+            }
+            if (world.random.nextBoolean()) of.decideLater(any -> of.commit(change));
+            fail(Task.PUT, "the result is not known");
+        });
+    }
+
+    @Override
+    public void remove(ListedNode node, int floor, String reason) {
+        world.check(directory.identity.phase() == FORMED, "a cluster on trial removes a node");
+        log.add("removing " + node.name() + ": " + reason);
+        unlist(Task.REMOVE, node, floor);
+    }
+
+    @Override
+    public void leave(int floor) {
+        unlist(Task.LEAVE, new ListedNode(nodeId, settings.name(), nodeKey), floor);
+    }
+
+    private void unlist(Task task, ListedNode node, int floor) {
+        SimulatedCluster of = cluster;
+        after(world.delay(150, 3000), () -> {
+            if (cluster != of
+                    || !of.canCommit(this)
+                    || !of.committed.config().nodes().contains(node)
+                    || !of.keepsFloor(floor, node.id())) fail(task, "refused");
+            else if (change(task, this, through -> of.remove(through, node))) report(new FormationInput.Done(task));
+        });
+    }
+
+    @Override
+    public void waiting(String message, boolean shouldLog) {
+        world.check(!isFormed && message.length() < 1500, "a message is late or too long");
+        waiting = message;
+        if (shouldLog) log.add(message);
+    }
+
+    @Override
+    public void formed() {
+        world.check(!isFormed && cluster != null, "the application gets a second node, or none");
+        isFormed = true;
+        world.promises.onShown(this);
+    }
+
+    @Override
+    public void clusters(int count, String error) {
+        clusters = count;
+        if (!error.isEmpty()) log.add(error);
+    }
+
+    @Override
+    public void stop(ClusterException.Code code, String message) {
+        world.check(directory.cluster == null, "the node stops before its files are moved");
+        world.stops.add(code);
+        world.restartInPlace(pod);
+    }
+
+    @Override
+    public void closed() {
+        world.kill(pod);
+    }
+
+    @Override
+    public String toString() {
+        return settings.name() + " " + directory.identity + " lists "
+                + directory.roster().stream().map(ListedNode::id).toList() + ", sees " + shown.view() + ", voters "
+                + shown.voters() + (shown.isWritable() ? ", writable" : "") + (isFormed ? "" : ": " + waiting);
+    }
+}
