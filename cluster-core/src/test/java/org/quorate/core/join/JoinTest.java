@@ -397,7 +397,8 @@ class JoinTest extends JoinFixture {
         assertThat(blockers(failed)).containsExactly(Code.LINK_UNREACHABLE);
         assertThat(failed)
                 .hasMessageContaining("link 0 to apple carries no packets from apple; check the firewall of this host");
-        assertThat(tried).containsExactly("[Member[name=apple, nodeId=1, addresses={0=10.77.0.1}]] from {0=10.77.0.2}");
+        assertThat(tried)
+                .containsExactly("[Member[name=apple, nodeId=1, addresses={0=10.77.0.1}, port=0]] from {0=10.77.0.2}");
         assertThat(world.cluster.history()).isEmpty();
         world.await("probes are over", open::isEmpty);
         report[0] = new ProbeReport("apple", 0, true, true, 200, 1100);
