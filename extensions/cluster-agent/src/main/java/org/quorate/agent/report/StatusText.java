@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.quorate.ClusterStatus;
+import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation.MissingNode;
@@ -58,6 +59,8 @@ public final class StatusText {
         field(out, "Transport:", status.transport());
         field(out, "Secure auth:", status.isSecure() ? "on" : "off");
         if (status.self().version().isPresent()) field(out, "Software:", versions(status));
+        for (LinkStatus link : status.links())
+            if (hasNoAddress(link, status)) field(out, "No address:", link.message());
         for (Map.Entry<String, String> each : more) field(out, each.getKey(), Printable.line(each.getValue()));
         out.append('\n');
 
@@ -81,6 +84,16 @@ public final class StatusText {
         heading(out, "Membership information");
         table(out, status, StatusText::hex, StatusText::address);
         return out.toString();
+    }
+
+    /** A link whose address is not known shows the name from the node list, without a port. */
+    private static boolean hasNoAddress(LinkStatus link, ClusterStatus status) {
+        return !link.isUp()
+                && status.config()
+                        .node(link.peer())
+                        .filter(node ->
+                                link.peerAddress().equals(node.addresses().get(link.link())))
+                        .isPresent();
     }
 
     static String time(Instant time, ZoneId zone) {

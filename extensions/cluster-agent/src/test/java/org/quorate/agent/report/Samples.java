@@ -211,6 +211,39 @@ public final class Samples {
                 CONFIG);
     }
 
+    /** Node 2 alone, which cannot resolve the name of node 1. */
+    static ClusterStatus unresolved() {
+        ClusterStatus alone = inquorate();
+        LinkStatus link = new LinkStatus(
+                ONE,
+                0,
+                "10.77.0.2:5405",
+                "apple.garden",
+                1,
+                new State(false, false, Duration.ZERO, "the name apple.garden of node 1 does not resolve yet"),
+                LinkDiagnosis.of(Kind.SILENT, "link 0 is down"),
+                Heartbeats.NONE,
+                DOWN,
+                Traffic.NONE,
+                Traffic.NONE);
+        return new StatusSnapshot(
+                DATE,
+                "orchard",
+                2,
+                "knet",
+                false,
+                "corosync_votequorum",
+                alone.self(),
+                alone.view(),
+                alone.quorum(),
+                List.of(),
+                List.of(link),
+                Map.of(),
+                ClusterConfig.builder("orchard")
+                        .node(NodeConfig.of(1, "apple", "apple.garden"))
+                        .build());
+    }
+
     /** Node 2 alone of three. */
     public static ClusterStatus inquorate() {
         QuorumState quorum = QuorumState.builder(

@@ -21,6 +21,12 @@ class StatusTextTest {
     }
 
     @Test
+    void statusNamesWhatDoesNotResolve() {
+        assertThat(StatusText.status(Samples.unresolved(), UTC))
+                .contains("No address:       the name apple.garden of node 1 does not resolve yet\n");
+    }
+
+    @Test
     void nodesHaveDecimalIdsAndNamesOrElseAddresses() {
         assertThat(StatusText.nodes(Samples.quorate()) + StatusText.nodes(Samples.inquorate()))
                 .isEqualTo(GoldenFile.text("nodes.txt"));
