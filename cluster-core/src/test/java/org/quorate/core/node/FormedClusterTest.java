@@ -172,6 +172,8 @@ class FormedClusterTest {
             assertHasOrder(replicas.node("app-2"));
 
             replicas.stop("app-2");
+            await().atMost(PATIENCE)
+                    .until(() -> replicas.node("app-0").view().members().size() == 2);
             get(replicas.node("app-0").admin().removeNode("app-2"));
             replicas.start("app-2", replicas.seeds.get(2));
             replicas.awaitWhole();
