@@ -60,7 +60,8 @@ public final class VoteWarnings {
                     + COMPATIBLE_VOTES + "; do not use it in the same cluster");
         long majority = votes / 2 + 1;
         for (NodeConfig node : settings.nodes())
-            if (nodes > 1 && node.votes() >= majority)
+            // beside replicas, that lasts only until the new ones have their votes
+            if (nodes > 1 && node.votes() >= majority && !node.hasPlaceholder())
                 out.add("node " + node.displayName() + " has " + node.votes() + " of " + votes
                         + " votes: it is quorate alone, and the others are never quorate without it");
         return List.copyOf(out);
