@@ -239,8 +239,8 @@
             <forkCount>${tests.forks}</forkCount>
             <runOrder>reversealphabetical</runOrder>
             <excludedGroups>${tests.exclude}</excludedGroups>
-            <!-- no test runs long enough for the second compiler to pay -->
-            <argLine>-Xmx1g -XX:+UseSerialGC -ea -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading ${tests.argLine}</argLine>
+            <!-- No test runs long enough for the second compiler to pay. Tests that measure the heap need all garbage collected. -->
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -ea -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading ${tests.argLine}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
