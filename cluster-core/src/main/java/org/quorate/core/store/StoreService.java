@@ -26,6 +26,7 @@ import org.quorate.core.store.ReplicaStorage.Content;
 import org.quorate.core.store.lease.LeaseCodec;
 import org.quorate.core.store.lease.LeaseCommand;
 import org.quorate.core.store.lease.LeaseEngine;
+import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.system.OwnThread;
@@ -113,13 +114,13 @@ public final class StoreService implements NodeService {
     public long open() {
         Content content = storage.load();
         history.restart(content.tree());
-        hadData = content.tree().version() > 0;
+        hadData = content.tree().version() > 0 || !content.state().store().equals(DurableState.NO_STORE);
         group.loop().execute(() -> replica.begin(content));
         Registration unused = runtime.addListener(new NodeList(runtime::status, self, this::submit));
         return content.state().epoch().ring();
     }
 
-    /** Whether the replica on the disk had data when it was opened. */
+    /** Whether the replica on the disk had the data of a store when it was opened, even of one that is still empty. */
     public boolean hadData() {
         return hadData;
     }

@@ -74,6 +74,16 @@ class NodeEndTest {
     }
 
     @Test
+    void aNodeWhoseStoreIsStillEmptyHasNoDataToWaitFor(@TempDir Path top) {
+        for (boolean isRestart : new boolean[] {false, true})
+            try (ClusterManager node =
+                    stored(top, "apple", "127.0.0.44").createIfAbsent("orchard").start()) {
+                assertThat(get(node.store().latest()).version()).isZero();
+                assertThat(((EmbeddedClusterManager) node).hadData()).isEqualTo(isRestart);
+            }
+    }
+
+    @Test
     void aRemovedNodeEndsWithTheReasonAndStaysOut(@TempDir Path top) {
         try (ClusterManager first =
                 stored(top, "apple", "127.0.0.42").createIfAbsent("orchard").start()) {
