@@ -3,10 +3,14 @@ package org.quorate.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterManager;
+import org.quorate.Formation;
 import org.quorate.Group;
 import org.quorate.Link;
 import org.quorate.LinkConfig;
@@ -51,6 +56,7 @@ final class RehearseCommand implements Callable<Integer> {
             int exitCode = runAgent(directory.path().resolve("agent"), ports[0], events);
             if (libraries != null) keepSqlite(libraries);
             runPair(directory.path(), ports);
+            runReplicas(directory.path(), ports);
             return exitCode;
         }
     }
@@ -95,6 +101,32 @@ final class RehearseCommand implements Callable<Integer> {
             two.joinGroup("rehearsal", message -> {});
             Group group = one.joinGroup("rehearsal", message -> {});
             for (int size = 1; size <= MESSAGES; size++) await(group.send(new byte[size]));
+        }
+    }
+
+    /** One replica founds a cluster and starts again; another one joins it. */
+    private static void runReplicas(Path directory, int[] ports) throws Exception {
+        int joinPort;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            joinPort = free.getLocalPort();
+        }
+        Formation formation = Formation.of("rehearsal")
+                .seeds(LoopbackTransport.ADDRESS + ":" + joinPort)
+                .size(1)
+                .secret(UUID.randomUUID().toString().toCharArray())
+                .timeout(Duration.ofSeconds(2 * TIMEOUT_SECONDS));
+        IntFunction<ClusterManager> replica = number -> ClusterManager.builder()
+                .dataDir(directory.resolve("replica" + number))
+                .nodeName("replica-" + number)
+                .link(Link.udp(0, LoopbackTransport.ADDRESS, ports[number]))
+                .joinAddress(LoopbackTransport.ADDRESS, number == 0 ? joinPort : 0)
+                .formation(formation)
+                .start();
+        replica.apply(0).close();
+        try (ClusterManager first = replica.apply(0);
+                ClusterManager second = replica.apply(1)) {
+            await(first.whenReady());
+            await(second.whenReady());
         }
     }
 
