@@ -124,7 +124,7 @@ public sealed interface FormationEffect {
     }
 
     /**
-     * {@link Task#REMOVE}: removes an absent node, if it still has this key and {@link MembershipRules#keepsFloor}
+     * {@link Task#REMOVE}: removes a node if it is still absent, has this key, and {@link MembershipRules#keepsFloor}
      * holds.
      */
     record Remove(ListedNode node, int floor, String reason) implements FormationEffect {

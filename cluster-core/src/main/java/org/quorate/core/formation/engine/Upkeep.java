@@ -135,7 +135,8 @@ final class Upkeep {
             Presence peer = each.presence();
             if (replica.sharesCluster(peer)) {
                 if (peer.isWritable()) return false;
-                answering.add(peer.nodeId());
+                // A node that is no longer listed cannot return to the ring, even if it is still a voter.
+                if (replica.lists(peer)) answering.add(peer.nodeId());
             } else hasSuccessor |= peer.phase() == FORMED && peer.isWritable();
             if (peer.size() == replica.settings.size()) replicas++;
         }

@@ -80,6 +80,11 @@ class FormationEngineTest {
         return answer(presence(n, EMPTY, "", n));
     }
 
+    private static Answer readOnly(int n) {
+        return answer(new Presence(
+                "n" + n, "k" + n, 3, FORMED, "c", n, false, address(n, 5404), address(n, 5405), List.of(), List.of()));
+    }
+
     private static Round round(Answer... answers) {
         List<Answer> all = List.of(answers);
         return new Round(
@@ -412,11 +417,23 @@ class FormationEngineTest {
         // Node 4 had its votes but was no voter yet when it was lost with node 3.
         run(true, FORMED, List.of(listed(1), listed(2), listed(3), listed(4)));
         observe(ids(1, 2), false, false);
-        Presence second = new Presence(
-                "n2", "k2", 3, FORMED, "c", 2, false, address(2, 5404), address(2, 5405), List.of(), List.of());
-        repeat(59, round(answer(second), empty(5)));
+        repeat(59, round(readOnly(2), empty(5)));
         assertThat(all(FormationEffect.Discard.class)).isEmpty();
-        repeat(3, round(answer(second), empty(5)));
+        repeat(3, round(readOnly(2), empty(5)));
+        assertThat(all(FormationEffect.Discard.class)).hasSize(1);
+    }
+
+    @Test
+    void aRemovedNodeThatStillIsAVoterDoesNotKeepADisposableClusterFromStartingOver() {
+        // Node 4 was lost right after node 3 was removed, before the voters had followed.
+        run(true, FORMED, List.of(listed(1), listed(2), listed(4)));
+        List<StoreReplica> replicas = IntStream.of(1, 2, 3, 4)
+                .mapToObj(n -> new StoreReplica(
+                        NodeId.of(n), true, n < 3 ? StoreReplica.State.WAITING : StoreReplica.State.AWAY))
+                .toList();
+        step(new FormationInput.Observed(new NodeState(ids(1, 2), replicas, false, false, Set.of(), Outcome.OPEN)));
+        repeat(62, round(readOnly(2), readOnly(3)));
+        step(new FormationInput.Done(Task.FETCH));
         assertThat(all(FormationEffect.Discard.class)).hasSize(1);
     }
 

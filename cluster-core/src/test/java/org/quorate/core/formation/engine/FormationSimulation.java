@@ -213,7 +213,7 @@ final class FormationSimulation {
 
     private void converge() {
         int bearable = world.size < 3 ? 0 : 1;
-        if (!world.isDisposable && world.promises.losses > bearable) {
+        if (!world.isDisposable && (world.promises.losses > bearable || world.promises.hasLostDuringRemoval())) {
             world.runFor(70);
             return;
         }

@@ -250,7 +250,7 @@ final class FormationWorld {
         for (Pod each : pods) {
             SimulatedReplica replica = each.replica;
             if (replica == null) continue;
-            if (!replica.isFormed || replica.isClosing || !replica.shown.isReady()) return false;
+            if (!replica.isFormed || replica.isClosing || replica.isRemoving || !replica.shown.isReady()) return false;
             if (replica.ring == null || (ring != null && !ring.equals(replica.ring))) return false;
             if (!replica.shown.view().equals(replica.ring.view())) return false;
             ring = replica.ring;

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.quorate.NodeId;
 import org.quorate.core.config.FormationPhase;
@@ -75,6 +76,7 @@ final class Promises {
                 world.hasDnsLied
                         || !excludesTwoWorking()
                         || !hasQuorum
+                        || hasLostDuringRemoval()
                         || !isWorking(cluster)
                         || !cluster.committed.voters().containsKey(directory.identity.key()),
                 "promise 6: a voter of a working cluster discards its data");
@@ -104,6 +106,22 @@ final class Promises {
         for (FormationWorld.Pod each : world.pods)
             if (each.directory != null && cluster.committed.voters().containsKey(each.directory.identity.key())) kept++;
         return 2 * kept > cluster.committed.voters().size();
+    }
+
+    /** Returns whether a voter was lost between the removal of a node and the change of the voters. That is two losses. */
+    boolean hasLostDuringRemoval() {
+        for (SimulatedCluster cluster : formed) {
+            if (!cluster.hasUnlistedVoter()) continue;
+            Map<String, NodeId> voters = cluster.committed.voters();
+            long left = world.pods.stream()
+                    .filter(each -> each.directory != null)
+                    .map(each -> each.directory.identity.key())
+                    .filter(key -> voters.containsKey(key)
+                            && cluster.committed.config().lists(key))
+                    .count();
+            if (losses > 0 && 2 * left <= voters.size()) return true;
+        }
+        return false;
     }
 
     private Set<NodeId> survivors(SimulatedCluster cluster) {

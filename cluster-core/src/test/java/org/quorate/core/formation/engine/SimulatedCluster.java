@@ -85,6 +85,11 @@ final class SimulatedCluster {
         return committed.outcome == Outcome.FORMED;
     }
 
+    /** Returns whether the store still counts on a removed node, which cannot return. */
+    boolean hasUnlistedVoter() {
+        return withoutUnlisted().size() < committed.voters.size();
+    }
+
     /** Something that links depend on has changed. The nodes notice it later. */
     void disturb() {
         if (ringsAt >= 0 || running.isEmpty()) return;

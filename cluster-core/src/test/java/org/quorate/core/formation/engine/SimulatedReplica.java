@@ -39,6 +39,7 @@ final class SimulatedReplica implements FormationEffect.Host {
     boolean isAlive = true;
     boolean isFormed;
     boolean isClosing;
+    boolean isRemoving;
     int rounds;
     int clusters;
     String waiting = "";
@@ -510,7 +511,10 @@ final class SimulatedReplica implements FormationEffect.Host {
 
     private void unlist(Task task, ListedNode node, int floor) {
         SimulatedCluster of = cluster;
+        isRemoving = true;
+        // The node may have returned by the time that the change is committed.
         after(world.delay(150, 3000), () -> {
+            isRemoving = false;
             if (cluster != of
                     || !of.canCommit(this)
                     || !of.committed.config().nodes().contains(node)
