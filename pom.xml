@@ -348,12 +348,13 @@
       </modules>
     </profile>
     <profile>
-      <!-- while you work: the tests of the library and the extensions, without system tests and checks of the sources -->
+      <!-- while you work: the tests of the library and the extensions, without the slow ones, system tests and checks of the sources -->
       <id>quick</id>
       <properties>
         <checks.arg>-XDquick</checks.arg>
         <tests.checks.arg>-XDquick</tests.checks.arg>
         <spotless.check.skip>true</spotless.check.skip>
+        <tests.exclude>long,slow</tests.exclude>
         <!-- many of these tests wait for timeouts -->
         <tests.forks>6</tests.forks>
         <maven.source.skip>true</maven.source.skip>

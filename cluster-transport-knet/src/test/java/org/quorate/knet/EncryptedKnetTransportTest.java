@@ -1,10 +1,12 @@
 package org.quorate.knet;
 
+import org.junit.jupiter.api.Tag;
 import org.quorate.CryptoConfig;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.contract.LinkTransportContract;
 
 /** The contract of transports, for knet on two links with AES-256 and SHA-256. */
+@Tag("slow")
 class EncryptedKnetTransportTest extends LinkTransportContract {
     @Override
     protected LinkTransport transport() {

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.quorate.core.join.SimpleHost;
 import org.quorate.core.join.SomeHost;
 
 /** A cluster is made whole or not at all, whatever happens at whichever step. */
+@Tag("slow")
 class ClusterCreationTest {
     private static final SomeHost HOST = new SomeHost();
     private static final CreateOptions ORCHARD = CreateOptions.of("orchard")

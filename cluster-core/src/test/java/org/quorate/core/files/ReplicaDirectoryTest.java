@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.quorate.core.join.MemoryFolders;
 import org.quorate.core.join.SimpleHost;
 
 /** A replica's directory is in one phase after any crash, and is never taken for that of another kind of node. */
+@Tag("slow")
 class ReplicaDirectoryTest {
     private static final SimpleHost HOST = SimpleHost.of("apple", "10.77.0.1");
     private static final Clock CLOCK = Clock.systemUTC();

@@ -33,6 +33,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.JoinInfo;
 import org.quorate.JoinRequest;
@@ -62,6 +63,7 @@ import org.quorate.core.pki.Identity;
 import org.quorate.core.system.OwnThread;
 
 /** Whoever attacks a join port gets one clear refusal, and neither side is harmed. */
+@Tag("slow")
 class JoinAttackTest extends JoinFixture {
     private static final char[] PASSWORD = "correct horse battery".toCharArray();
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,6 +38,7 @@ import org.quorate.core.join.wire.Applicant;
  * The joining node or the member dies, or has a full disk, at each step of its disk or the cluster: the directory then
  * contains a complete node or none, and a second try with the same token succeeds.
  */
+@Tag("slow")
 class JoinCrashTest extends JoinFixture {
     private QuickCurves curves; // the disk is what this is about; JoinTest has the curves of the JDK
 

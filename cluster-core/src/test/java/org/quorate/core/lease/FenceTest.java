@@ -27,6 +27,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.quorate.testing.TestCluster;
 
 /** Self-fencing works without an event loop and without callbacks. */
 @Timeout(120)
+@Tag("slow")
 class FenceTest {
     private static final Duration WATCHDOG = Duration.ofMinutes(30);
     private static final LeaseTimes TIMES =

@@ -42,6 +42,7 @@ import org.quorate.interop.Await;
 
 /** Nodes that are listed under placeholders join, change their configuration, and move, all on 127.0.0.1. */
 @Timeout(300)
+@Tag("slow")
 class MovingNodesTest {
     private static final String LONGEST = "n".repeat(63);
 

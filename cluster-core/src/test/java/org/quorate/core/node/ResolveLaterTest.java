@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.quorate.testkit.FreePort;
 
 /** A fixed node list whose host names appear late, and change their addresses. */
 @Timeout(180)
+@Tag("slow")
 class ResolveLaterTest {
     @TempDir
     private Path top;

@@ -29,6 +29,7 @@ import org.quorate.core.reconfig.SimulatedConfigs.Sabotage;
  * outcome. {@code -Dconfig.seeds=N} sets the number of seeds, {@code -Dconfig.first=S} the first of them.
  */
 @Timeout(3600)
+@Tag("slow")
 class ConfigSimulationTest {
     private static final int SEEDS = 8;
     private static final List<String> NAMES = List.of("apple", "pear", "plum");

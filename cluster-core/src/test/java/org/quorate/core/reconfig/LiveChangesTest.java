@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.quorate.core.pki.KeyEnvelope;
 
 /** Real nodes change their configuration while they work. */
 @Timeout(180)
+@Tag("slow")
 class LiveChangesTest {
     private static final ChangeOptions PLAIN = ChangeOptions.DEFAULT;
 

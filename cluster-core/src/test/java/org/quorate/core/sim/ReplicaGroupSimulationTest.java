@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.sim.ClusterSimulation.Options;
 
@@ -11,6 +12,7 @@ import org.quorate.core.sim.ClusterSimulation.Options;
  * What the replicated store needs of the ring, on whole nodes under faults of all kinds. {@code -Dsim.seeds=N} sets the
  * number of seeds, {@code -Dsim.first=S} the first of them.
  */
+@Tag("slow")
 class ReplicaGroupSimulationTest {
     private static final int SEEDS = 100;
 

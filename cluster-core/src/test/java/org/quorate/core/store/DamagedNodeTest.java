@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.quorate.testing.TestCluster;
 
 /** Real nodes start with damaged files. */
 @Timeout(120)
+@Tag("slow")
 class DamagedNodeTest {
     @TempDir
     Path data;

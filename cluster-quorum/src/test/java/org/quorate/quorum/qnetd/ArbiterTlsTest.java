@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.quorate.spi.ArbiterProvider.Server;
 
 /** With TLS, only the holder of a cluster's certificate speaks for that cluster; corosync-qdevice is such a client. */
 @RequiresCorosync
+@Tag("slow")
 class ArbiterTlsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String CLUSTER = "interop";

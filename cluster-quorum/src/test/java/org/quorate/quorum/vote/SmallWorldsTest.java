@@ -38,6 +38,7 @@ import org.quorate.spi.QuorumSettings;
  *
  * <p>{@code -Dquorum.steps=N} makes every sequence N steps longer.
  */
+@Tag("slow")
 class SmallWorldsTest {
     private static final int MORE = Integer.getInteger("quorum.steps", 0);
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.CryptoConfig;
@@ -37,6 +38,7 @@ import org.quorate.spi.TransportSettings;
  *
  * <p>{@code -Dfuzz.mutations} sets the number of packets, {@code -Dfuzz.seed} repeats a run.
  */
+@Tag("slow")
 class HostilePacketsTest {
     private static final int SELF = 9;
     private static final long TAG = 1000 + SELF;

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.quorate.CryptoConfig;
@@ -30,6 +31,7 @@ import org.quorate.knet.wire.KnetFrame.DataFrame;
 import org.quorate.testkit.Json;
 
 /** Keys, ciphers and hashes change while messages flow. Times in milliseconds. */
+@Tag("slow")
 class KeyChangeTest {
     private static final int OLD_KEY = 1;
     private static final int NEW_KEY = 2;

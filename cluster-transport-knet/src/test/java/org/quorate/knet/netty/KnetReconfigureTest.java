@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorate.ClusterException;
@@ -44,6 +45,7 @@ import org.quorate.spi.TransportSettings.PeerLink;
 
 /** Sessions on loopback change their links while messages flow. */
 @Timeout(120)
+@Tag("slow")
 class KnetReconfigureTest {
     private static final byte[] KEY = new byte[200];
 

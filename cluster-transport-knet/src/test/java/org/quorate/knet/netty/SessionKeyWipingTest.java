@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.quorate.spi.TransportSettings.PeerLink;
 
 /** After a key change a session keeps nothing of the old key, and after its end nothing of any key. */
 @Timeout(60)
+@Tag("slow")
 class SessionKeyWipingTest {
     private static final CryptoConfig CRYPTO = new CryptoConfig(Cipher.AES256, Hash.SHA512);
     /** As long as a block of SHA-512, so that the HMAC does not hash it. */

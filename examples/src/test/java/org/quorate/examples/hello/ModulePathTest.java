@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.testkit.JavaProgram;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The libraries work as named modules too: found, resolved, and their services loaded by name. */
+@Tag("slow")
 class ModulePathTest {
     @Test
     void aNodeRunsFromTheModulePath(@TempDir Path folder) throws IOException, InterruptedException {

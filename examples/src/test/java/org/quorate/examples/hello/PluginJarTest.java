@@ -13,6 +13,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.testkit.JavaProgram;
@@ -21,6 +22,7 @@ import org.quorate.testkit.JavaProgram;
  * The example, packed into a jar of its own, is found by its name on the class path and on the module path: the same
  * jar.
  */
+@Tag("slow")
 class PluginJarTest {
     private static final String SERVICE = "META-INF/services/org.quorate.spi.QuorumProvider";
     private static final String DECISION = "1 of 1 sites [only], 1 needed";

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.quorate.testkit.LoopbackAddress;
 
 /** The example as two users run it. */
 @Timeout(120)
+@Tag("slow")
 class LimitsTest {
     private static final Pattern INVITATION = Pattern.compile("NAME ADDRESS (\\S+) (\\S+)");
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.quorate.testkit.LoopbackAddress;
 
 /** The example as two users run it. */
 @Timeout(120)
+@Tag("slow")
 class OrdersTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Pattern INVITATION = Pattern.compile("NAME ADDRESS (\\S+) (\\S+)");

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.quorate.testkit.LoopbackAddress;
 
 /** The tasks do what they say. */
 @Timeout(120)
+@Tag("slow")
 class CommonTasksTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class MainTest {
     }
 
     @Test
+    @Tag("slow")
     void aRehearsalStartsANodeAndEndsItByItself() {
         assertThat(run("rehearse")).isZero();
         assertThat(out.toString()).isEmpty();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.quorate.testkit.LoopbackAddress;
 
 /** Secrets are read as people save and paste them, or refused with the reason. */
 @Timeout(180)
+@Tag("slow")
 class SavedSecretsTest {
     private static final String TOKEN = "01234-56789-abcde-fghjk-mnpqr-stvwx-yz012-34567";
     private static final String PASSWORD = "\"gr\u00fcne \u00c4pfel\" ";

@@ -26,6 +26,7 @@ import org.quorate.core.store.db.FileReplicas.Node;
  * One damaged file loses nothing. Nodes 1 and 2 confirm 100 values without node 3 and stop. A file of node 1 is damaged.
  * Nodes 1 and 3 start, and only then node 2.
  */
+@Tag("slow")
 class DamageSweepTest {
     private static final long SEED = Long.getLong("store.seed", System.nanoTime());
     private static final int VALUES = 100;

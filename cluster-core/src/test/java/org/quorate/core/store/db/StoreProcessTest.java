@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.quorate.core.store.tree.TreeEdit;
 import org.quorate.testkit.JavaProgram;
 
 /** Databases in processes that are killed, have a full disk, or a limited Java runtime. */
+@Tag("slow")
 class StoreProcessTest {
     private static final long SEED = Long.getLong("store.seed", System.nanoTime());
     private static final String CLASS_PATH = System.getProperty("java.class.path");

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** The simulation finds each planted fault. Prints after how many seeds. */
+@Tag("slow")
 class PlantedFaultTest {
     @ParameterizedTest
     @EnumSource(

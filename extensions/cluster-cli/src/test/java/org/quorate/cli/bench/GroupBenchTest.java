@@ -8,11 +8,13 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.cli.bench.GroupBench.Plan;
 
 /** The benchmark's nodes find each other, deliver everything in one order, and say so. How fast is not looked at. */
+@Tag("slow")
 class GroupBenchTest {
     private final StringWriter errors = new StringWriter();
 

@@ -6,12 +6,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.CryptoConfig;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.cli.bench.Load.Mode;
 
 /** The benchmark measures; what it measures in so short a time says nothing. */
+@Tag("slow")
 class KnetBenchTest {
     @Test
     void aLoadSurvivesTheCommandLine() {

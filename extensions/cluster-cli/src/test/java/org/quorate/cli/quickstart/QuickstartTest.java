@@ -21,6 +21,7 @@ import org.quorate.NodeId;
 
 /** The quickstart ends well; it checks its own steps, so this is a test of the whole library on real sockets. */
 @Timeout(90)
+@Tag("slow")
 class QuickstartTest {
     @Test
     void everythingHappensAsItShould() throws Exception {
