@@ -7,6 +7,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,7 @@ public final class FormationLoop {
     private static final int MAX_WAITING = 1024;
 
     /** The engine has at most one task of each kind under way; a thread that has just finished one may not be idle yet. */
-    private static final int MAX_THREADS = 64;
+    static final int MAX_THREADS = 64;
 
     private static final long END_SECONDS = 5;
 
@@ -79,7 +80,7 @@ public final class FormationLoop {
 
     /** Runs {@code work} in the background, and passes on its result or what {@code failed} makes of its failure. */
     public void begin(Callable<FormationInput> work, Function<Throwable, FormationInput> failed) {
-        tasks.execute(() -> {
+        Runnable task = () -> {
             try {
                 submit(work.call());
             } catch (Throwable failure) {
@@ -87,7 +88,12 @@ public final class FormationLoop {
                     LOG.error("internal error in formation", failure);
                 submit(failed.apply(failure));
             }
-        });
+        };
+        try {
+            tasks.execute(task);
+        } catch (OutOfMemoryError | RejectedExecutionException noThread) {
+            submit(failed.apply(noThread)); // the node goes on, and the engine tries again
+        }
     }
 
     /** Returns a failure as a phrase for users. */
