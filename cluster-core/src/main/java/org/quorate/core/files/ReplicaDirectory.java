@@ -151,7 +151,8 @@ public final class ReplicaDirectory implements AutoCloseable {
         boolean isOver = phase() == FormationPhase.EMPTY
                 || memory().filter(it -> it.abandoned().contains(cluster())).isPresent();
         if (isOver && !new ClusterBackup(directory, disk).present().isEmpty()) {
-            Path unused = setAside();
+            Path backup = setAside();
+            LOG.warn("{}: moved the files of an incomplete or abandoned cluster to {}", directory, backup);
         }
     }
 

@@ -126,7 +126,15 @@ final class ReplicaFiles implements AutoCloseable {
         return isFormed;
     }
 
+    /** Clears away what a failed creation or join has left. Returns whether that was complete after all. */
+    private boolean settle() throws IOException {
+        if (NodeDirectory.at(dataDir).isJoinPending()) client().undoInterrupted();
+        directory.recover();
+        return directory.phase() != FormationPhase.EMPTY;
+    }
+
     Became create() throws IOException {
+        if (settle()) return describe();
         ClusterCreation.Created unused = ClusterCreation.create(
                 dataDir,
                 environment.newCluster(clusterName).withPlaceholder(),
@@ -138,6 +146,7 @@ final class ReplicaFiles implements AutoCloseable {
     }
 
     Became join(InetSocketAddress member, String key, InetSocketAddress link, ClusterSecret secret) throws IOException {
+        if (settle()) return describe();
         JoinResult result = client().join(
                         JoinOptions.through(member, key)
                                 .withNodeName(environment.nodeName())

@@ -1,0 +1,64 @@
+package org.quorate.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.InitialConf;
+import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.files.ReplicaMemory;
+import org.quorate.core.formation.engine.FormationInput.Became;
+import org.quorate.core.system.SystemHost;
+
+/** The engine repeats a task that has failed, whatever that has left on the disk. */
+class ReplicaFilesTest {
+    @TempDir
+    Path dataDir;
+
+    private ReplicaFiles open() throws IOException {
+        Clock clock = Clock.systemUTC();
+        NodeEnvironment environment = new NodeEnvironment(
+                dataDir,
+                "app-0",
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                InitialConf.TOKEN_COEFFICIENT_MILLIS,
+                List.of(),
+                Optional.empty(),
+                new SystemHost(),
+                clock);
+        return new ReplicaFiles(
+                ReplicaDirectory.open(dataDir, HostDisk.of(dataDir), clock, false),
+                new ReplicaMemory(5404, List.of(), Map.of()),
+                environment,
+                "orders");
+    }
+
+    @Test
+    void aCreationThatWasCompleteIsNotRepeated() throws IOException {
+        try (ReplicaFiles files = open()) {
+            Became first = files.create();
+
+            assertThat(files.create()).isEqualTo(first);
+        }
+    }
+
+    @Test
+    void remainsOfAnEarlierAttemptAreNotInTheWay() throws IOException {
+        try (ReplicaFiles files = open()) {
+            Files.writeString(dataDir.resolve("node.pem"), "remains");
+
+            assertThat(files.create().identity().phase()).isEqualTo(FormationPhase.TRIAL);
+        }
+    }
+}
