@@ -18,5 +18,8 @@ interface FormedMember {
     /** Fetches a newer configuration from the members that were met last. Returns whether there was one. Blocks. */
     boolean renew();
 
+    /** Waits until the replica has released its port and directory, after its node has stopped. */
+    void awaitEnd();
+
     Map<String, Long> counters();
 }

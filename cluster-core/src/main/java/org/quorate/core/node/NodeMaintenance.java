@@ -43,6 +43,7 @@ final class NodeMaintenance implements NodeService {
     private final Optional<FormedMember> formed;
     private volatile @Nullable MemberServices services;
     private final AtomicBoolean leaving = new AtomicBoolean();
+    private volatile CompletableFuture<Void> departure = CompletableFuture.completedFuture(null);
     private final Semaphore outdated = new Semaphore(0);
     /** Why the other members removed this node; empty if they have not. */
     private volatile String removal = "";
@@ -98,7 +99,26 @@ final class NodeMaintenance implements NodeService {
         if (options.isDryRun()) return LeaveOperation.askOthers(runtime.membership(), changes, options);
         if (!leaving.compareAndSet(false, true))
             throw new ClusterException(Code.REFUSED, "node " + node.name() + " is already leaving the cluster");
-        return new LeaveOperation(parts, node.name(), environment, options, this::stay).begin(changes);
+        LeaveOperation operation = new LeaveOperation(parts, node.name(), environment, options, this::stay);
+        if (formed.isEmpty()) return operation.begin(changes);
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        departure = over;
+        CompletableFuture<ChangeReport> left;
+        try {
+            left = operation.begin(changes);
+        } catch (RuntimeException refused) {
+            left = CompletableFuture.failedFuture(refused);
+            stay();
+        }
+        return left.whenComplete((report, failure) -> {
+            over.complete(null);
+            if (isStopped()) formed.get().awaitEnd();
+        });
+    }
+
+    /** Is done unless the application is making this replica leave, which stops the node and moves its files. */
+    CompletableFuture<Void> departure() {
+        return departure;
     }
 
     /** Lets the other members remove this node, which goes on running until it is closed. */

@@ -5,6 +5,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterStore;
 import org.quorate.Quorum;
@@ -41,7 +42,11 @@ final class NodeObserver implements AutoCloseable {
         this.node = node;
         this.engine = engine;
         String name = OwnThread.name(node.parts().runtime().id(), "observer");
-        this.thread = OwnThread.newThread(name, () -> new ServiceLoop(name, this::isOver).run(this::look));
+        this.thread = OwnThread.newThread(name, () -> {
+            new ServiceLoop(name, this::isOver).run(this::look);
+            // A blocked listener can hold back the news that the node has failed.
+            report(new FormationInput.Observed(NodeState.STOPPED));
+        });
     }
 
     /** Begins with a node that has started. */
@@ -78,8 +83,16 @@ final class NodeObserver implements AutoCloseable {
 
     private void look() throws InterruptedException {
         boolean hasChanged = events.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
-        hasChanged |= reportRoster();
-        NodeState now = node.state();
+        if (isOver()) return;
+        NodeState now;
+        try {
+            hasChanged |= reportRoster();
+            now = node.state();
+        } catch (ClusterException failed) {
+            if (failed.code() != ClusterException.Code.CLOSED) throw failed;
+            pauseMillis = FIRST_MILLIS; // its services stop before it leaves the ring
+            return;
+        }
         if (!now.equals(state)) {
             state = now;
             hasChanged = true;

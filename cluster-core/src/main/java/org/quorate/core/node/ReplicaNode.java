@@ -59,6 +59,7 @@ final class ReplicaNode implements FormedMember {
             FormationPort port,
             BooleanSupplier isFormed,
             BooleanSupplier renew,
+            Runnable awaitEnd,
             Supplier<Map<String, Long>> counters) {}
 
     ReplicaNode(NodeEnvironment environment, StoredNode stored, NodeParts parts, Surroundings replica) {
@@ -140,6 +141,16 @@ final class ReplicaNode implements FormedMember {
     void leave(int floor) {
         rules.setFloor(floor);
         ChangeReport unused = await(maintenance.withdraw(CHANGE));
+    }
+
+    /** See {@link NodeMaintenance#departure}. */
+    CompletableFuture<Void> departure() {
+        return maintenance.departure();
+    }
+
+    @Override
+    public void awaitEnd() {
+        replica.awaitEnd().run();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ final class RunningReplica implements FormationEffect.Host {
     private volatile int clusters;
     private volatile boolean isRemoved;
     private volatile boolean isClosing;
+    private volatile boolean isDiscarding;
     private boolean isReleased; // guarded by this
 
     private record Run(ReplicaNode node, EmbeddedClusterManager manager, NodeObserver observer) {}
@@ -153,7 +155,12 @@ final class RunningReplica implements FormationEffect.Host {
         }
         isClosing = true;
         if (present != null && formed.isDone()) present.node.parts().giveBackLocks();
+        if (present != null) present.observer.wake();
         loop.submit(new FormationInput.Close());
+        awaitEnd();
+    }
+
+    private void awaitEnd() {
         if (OwnThread.await(ended, CLOSE_MILLIS)) return;
         LOG.warn("node {}: still stopping after {} s", settings.name(), CLOSE_MILLIS / 1000);
         loop.end();
@@ -225,16 +232,24 @@ final class RunningReplica implements FormationEffect.Host {
 
     @Override
     public void fetch(List<Answer.Present> members) {
+        Run present = run;
+        // A node that leaves on request expects its removal, and moves its files itself.
+        BooleanSupplier isLeaving =
+                () -> present != null && !present.node.departure().isDone();
         loop.begin(Task.FETCH, () -> {
             try {
-                if (files.renew(members.stream().map(Answer.Present::presence).toList())) {
-                    report(new FormationInput.Listed(files.listed()));
-                    Run present = run;
-                    if (present != null) present.node.parts().runtime().reloadHere();
+                if (!isLeaving.getAsBoolean()
+                        && files.renew(
+                                members.stream().map(Answer.Present::presence).toList())) {
+                    if (present == null) report(new FormationInput.Listed(files.listed()));
+                    else {
+                        boolean unused = present.observer.reportRoster(); // keeps the rosters in order
+                        present.node.parts().runtime().reloadHere();
+                    }
                 }
             } catch (ClusterException refused) {
                 if (refused.code() != Code.REMOVED) throw refused;
-                report(new FormationInput.Removed());
+                if (!isLeaving.getAsBoolean()) report(new FormationInput.Removed());
             }
             return new Done(Task.FETCH);
         });
@@ -250,8 +265,10 @@ final class RunningReplica implements FormationEffect.Host {
 
     @Override
     public void discard(String reason) {
-        if (isClosing) LOG.info("node {}: {}", settings.name(), reason);
+        if (isDiscarding) LOG.debug("node {}: trying again: {}", settings.name(), reason);
+        else if (isClosing) LOG.info("node {}: {}", settings.name(), reason);
         else LOG.warn("node {}: {}", settings.name(), reason);
+        isDiscarding = true;
         addresses = new AddressTable(settings.link());
         Optional<ClusterException> why = formed.isDone() && !isClosing
                 ? Optional.of(new ClusterException(isRemoved ? Code.REMOVED : Code.CLUSTER_LOST, reason))
@@ -259,7 +276,9 @@ final class RunningReplica implements FormationEffect.Host {
         loop.begin(Task.DISCARD, () -> {
             stopNode(why);
             isRemoved = false;
-            return files.discard();
+            FormationInput empty = files.discard();
+            isDiscarding = false;
+            return empty;
         });
     }
 
@@ -272,7 +291,13 @@ final class RunningReplica implements FormationEffect.Host {
             try {
                 startWith(table);
             } catch (ClusterException refused) {
-                fail(refused);
+                ClusterException why =
+                        refused.code() == Code.CLOSED && refused.getCause() instanceof ClusterException cause
+                                ? cause
+                                : refused;
+                if (why.code() == Code.REMOVED) report(new FormationInput.Removed());
+                else fail(why);
+                throw why;
             }
             return new Done(Task.START);
         });
@@ -287,7 +312,12 @@ final class RunningReplica implements FormationEffect.Host {
                     stored,
                     builder.apply(own),
                     new ReplicaNode.Surroundings(
-                            settings.size(), port.server(), files::isFormed, this::renew, this::counters));
+                            settings.size(),
+                            port.server(),
+                            files::isFormed,
+                            this::renew,
+                            this::awaitEnd,
+                            this::counters));
             EmbeddedClusterManager manager = node.start();
             if (!adopt(node, manager)) node.parts().close();
         } finally {
@@ -307,8 +337,9 @@ final class RunningReplica implements FormationEffect.Host {
     @SuppressWarnings("ReferenceEquality")
     private synchronized void stopped(Run which, @Nullable Throwable failed) {
         if (run != which) return;
-        if (failed == null) loop.end();
-        else if (!(Futures.cause(failed) instanceof ClusterException why))
+        if (failed == null) {
+            var unused = which.node.departure().thenRun(loop::end);
+        } else if (!(Futures.cause(failed) instanceof ClusterException why))
             fail(new ClusterException(Code.INTERNAL_ERROR, "the node has failed: " + failed, failed));
         else if (why.code() == Code.REMOVED) report(new FormationInput.Removed());
         else fail(why);

@@ -126,6 +126,24 @@ class FormedClusterTest {
     }
 
     @Test
+    void aReplicaThatLeavesEndsAfterItsBackupAndCanStartAgainAtOnce() {
+        try (Replicas replicas = new Replicas(top, 1, same -> same)) {
+            replicas.form();
+            ClusterManager node = replicas.node("app-0");
+            UUID store = storeOf(node);
+            CompletableFuture<Boolean> hadFilesAtItsEnd =
+                    node.whenClosed().thenApply(closed -> Files.exists(top.resolve("app-0/store.db")));
+
+            get(node.leave());
+
+            assertThat(node.whenClosed()).isCompleted();
+            assertThat(get(hadFilesAtItsEnd)).isFalse();
+            replicas.form();
+            assertThat(storeOf(replicas.node("app-0"))).isNotEqualTo(store);
+        }
+    }
+
+    @Test
     void aReplicaThatStaysAloneSaysWhyAndReleasesItsPort() {
         List<String> reasons = new CopyOnWriteArrayList<>();
         try (Replicas replicas = new Replicas(top, 3, all -> all.onProgress(step -> reasons.add(step.message())))) {
