@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -197,6 +198,10 @@ public final class Agent {
                 .onProgress(this::waiting)
                 .startAsync();
         AgentCommands.then(starting, (started, failure) -> {
+            if (failure != null && Failures.cause(failure) instanceof CancellationException) {
+                next.completeExceptionally(new ClusterException(Code.CLOSED, "the agent is stopping"));
+                return;
+            }
             if (failure != null && startsOver(failure)) {
                 beginAgain(failure);
                 next.completeExceptionally(Failures.cause(failure));

@@ -35,8 +35,14 @@ public final class TestAgent implements AutoCloseable {
     /** Starts the agent, and waits until it has a node or knows that it has none. */
     public TestAgent start(String... groups) {
         for (String group : groups) agent.printGroup(group);
-        outcome = CompletableFuture.supplyAsync(() -> agent.run(new JsonObject().put("pid", 5)));
+        launch();
         await().atMost(TIMEOUT).until(() -> agent.node().isDone() || outcome.isDone());
+        return this;
+    }
+
+    /** Starts the agent without waiting for it. */
+    TestAgent launch() {
+        outcome = CompletableFuture.supplyAsync(() -> agent.run(new JsonObject().put("pid", 5)));
         return this;
     }
 

@@ -1,0 +1,95 @@
+package org.quorate.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.Formation;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.ConfigJson;
+import org.quorate.core.node.EmbeddedClusterManager;
+import org.quorate.testkit.LoopbackAddress;
+
+/** The agent of a replica says what it waits for, and starts its node again by itself. */
+@Timeout(180)
+class FormingAgentTest {
+    private static final String SECRET = "f3a91c07be5d2846a0c7e19b54d3f682";
+
+    private final String address = LoopbackAddress.random();
+    private final Formation orders =
+            Formation.of("orders").seeds(address).size(1).secret(SECRET.toCharArray());
+
+    @TempDir
+    Path folder;
+
+    private TestAgent agent(Formation formation) {
+        TestAgent agent = new TestAgent(
+                folder,
+                null,
+                () -> ClusterManager.builder().dataDir(folder).nodeName("apple").joinAddress(address, 5404));
+        agent.agent().form(formation);
+        return agent;
+    }
+
+    @Test
+    void saysWhatItWaitsForAndStopsMeanwhile() {
+        try (TestAgent agent = agent(orders.size(3)).launch()) {
+            String why = "waiting for its cluster: found 1 of 3 replicas";
+            agent.awaitPrinted("\"state\":\"JOINING\",\"why\":\"" + why);
+            JsonObject status = agent.ask("status");
+            assertThat(status.text("state")).hasValue("STARTING");
+            assertThat(status.text("why").orElseThrow()).contains(why);
+            assertThat(status.text("text").orElseThrow()).contains(why);
+            assertThat(agent.ask("ready").text("reason").orElseThrow())
+                    .startsWith("Not ready")
+                    .contains(why);
+            assertThat(agent.ask("support-bundle").toString()).contains(why).doesNotContain(SECRET);
+            assertThatThrownBy(() -> agent.ask(TestAgent.command("await-quorum").put("timeoutMillis", 1)))
+                    .hasMessageContaining(why);
+            assertThatThrownBy(() -> agent.ask(TestAgent.command("create").put("name", "other")))
+                    .hasMessageContaining("was started with --form");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REMOVED", "CLUSTER_LOST"})
+    void startsItsNodeAgain(Code code) {
+        try (TestAgent agent = agent(orders).start()) {
+            ClusterManager first = agent.node();
+            agent.awaitPrinted("\"state\":\"MEMBER\"");
+            ((EmbeddedClusterManager) first).runtime().stop(new ClusterException(code, "it is gone"));
+            agent.awaitPrinted("starting again: ", "\"state\":\"MEMBER\"");
+            assertThat(agent.node()).isNotSameAs(first);
+            await().atMost(TestAgent.TIMEOUT).until(() -> agent.ask("ready").isTrue("ready"));
+        }
+    }
+
+    @Test
+    void reportsHaveThePresentAddressAndNoSecret() {
+        try (TestAgent agent = agent(orders).start()) {
+            JsonObject settings = ConfigJson.settings(agent.node().status().join());
+            assertThat(settings.isTrue("formation")).isTrue();
+            for (JsonObject each : List.of(settings, agent.ask("status"), agent.ask("members")))
+                assertThat(each.toString()).contains(address).doesNotContain(".invalid");
+            assertThat(agent.ask("support-bundle").toString() + agent.printed()).doesNotContain(SECRET);
+        }
+    }
+
+    @Test
+    void failsWithoutItsSecret() {
+        Agent.Outcome outcome =
+                agent(orders.secretFile(folder.resolve("missing"))).start().outcome();
+        assertThat(outcome.exitCode()).isEqualTo(1);
+        assertThat(outcome.why()).contains("missing does not exist", "openssl rand");
+    }
+}
