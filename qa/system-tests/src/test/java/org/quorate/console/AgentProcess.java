@@ -56,7 +56,9 @@ record AgentProcess(String name, String address, Path dataDir, Path log, Process
 
     AgentProcess awaitStart() {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(log).content().containsAnyOf("STANDALONE", "\"event\":\"view\""));
+                .untilAsserted(() -> assertThat(log)
+                        .content()
+                        .containsAnyOf("STANDALONE", "waiting for its cluster", "\"event\":\"view\""));
         return this;
     }
 

@@ -1,18 +1,22 @@
 package org.quorate.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +27,7 @@ import org.quorate.ClusterStore;
 import org.quorate.NodeConfig;
 import org.quorate.SingletonOptions;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.LoopbackAddress;
 
 /** The console in a real browser. No test may leave an error or a violation of the CSP in the browser's log. */
 @Timeout(600)
@@ -89,6 +94,34 @@ class ConsoleBrowserTest {
                                 .toString())
                         .as("was never loaded again")
                         .contains("#login=");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aReplicaSaysWhyItWaitsAndOffersOnlyWhatItsClusterAccepts(@TempDir Path directory) throws Exception {
+        Path secret = Files.writeString(directory.resolve("secret"), "f3a91c07be5d2846a0c7e19b54d3f682");
+        String address = LoopbackAddress.random();
+        String seeds = "--seed=" + address + ":5404," + address + ":5414";
+        String[] options = {"--form=orchard", "--size=2", "--secret-file=" + secret, seeds};
+        try (AgentProcess apple = AgentProcess.start(directory, "apple", options)) {
+            browser.open(apple.link());
+            browser.sees("The node is starting", "found 1 of 2 replicas").isAccessible();
+            try (AgentProcess pear = AgentProcess.start(directory, "pear", options)) {
+                await().atMost(Duration.ofMinutes(2))
+                        .untilAsserted(() -> assertThat(apple.log()).content().contains("\"state\":\"MEMBER\""));
+                browser.sees("2 of 2 votes", "run an odd number of replicas", address);
+                browser.press("Add a node").sees("Start another replica").press("Close");
+                browser.script("document.querySelector('button.more').click()");
+                browser.sees("Node id");
+                assertThat(browser.text()).doesNotContain("Change votes", ".invalid", "qdevice");
+                browser.press("Close")
+                        .press("Configuration")
+                        .sees("Present address")
+                        .isAccessible();
+                assertThat(browser.text()).doesNotContain("Add a link", "Two-node mode", "Quorum device");
+                assertThat(pear.log()).content().doesNotContain("qdevice", "two_node");
+            }
         }
     }
 
