@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,30 @@ class FormingAgentTest {
             for (JsonObject each : List.of(settings, agent.ask("status"), agent.ask("members")))
                 assertThat(each.toString()).contains(address).doesNotContain(".invalid");
             assertThat(agent.ask("support-bundle").toString() + agent.printed()).doesNotContain(SECRET);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void stopsAfterLeavingInsteadOfJoiningAgain(@TempDir Path other) {
+        try (ClusterManager pear = ClusterManager.builder()
+                .dataDir(other)
+                .nodeName("pear")
+                .joinAddress(address, 5414)
+                .formation(orders.seeds(address + ":5414"))
+                .start()) {
+            TestAgent agent = agent(orders.seeds(address + ":5414").joinOnly()).start();
+            try {
+                agent.node().whenReady().join();
+                await().atMost(TestAgent.TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> agent.ask("leave").isTrue("ok"));
+                assertThat(agent.outcome()).isEqualTo(new Agent.Outcome(0, "the node has left its cluster"));
+                await().atMost(TestAgent.TIMEOUT)
+                        .until(() -> pear.status().join().config().nodes().size() == 1);
+            } finally {
+                agent.agent().stop("the test is over");
+            }
         }
     }
 
