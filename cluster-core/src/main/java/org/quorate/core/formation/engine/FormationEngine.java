@@ -189,7 +189,9 @@ public final class FormationEngine implements Engine<FormationInput, FormationEf
         switch (failed.task()) {
             case CREATE, JOIN -> founding.onFailed(failed);
             case FETCH -> startup.onFetched();
-            case START -> startup.onFailed(failed);
+            case START -> {
+                if (replica.isMember()) startup.onFailed(failed);
+            }
             case DISCARD -> {
                 if (ending != null) end(ending);
                 else startup.onFailed(failed);

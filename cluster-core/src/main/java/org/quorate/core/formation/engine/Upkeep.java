@@ -140,7 +140,10 @@ final class Upkeep {
             } else hasSuccessor |= peer.phase() == FORMED && peer.isWritable();
             if (peer.size() == replica.settings.size()) replicas++;
         }
-        boolean seesAll = !found.isBlind() && found.missingSeeds().isEmpty() && replicas >= replica.settings.size();
+        boolean seesAll = !found.isBlind()
+                && found.round.unasked() == 0
+                && found.missingSeeds().isEmpty()
+                && replicas >= replica.settings.size();
         return (hasSuccessor || seesAll) && (lacksVoters(answering) || lacksVotes(answering));
     }
 

@@ -438,6 +438,28 @@ class FormationEngineTest {
     }
 
     @Test
+    void aRoundThatHasNotAskedEverywhereDiscardsNothing() {
+        start(1, true, FORMED, THREE);
+        end(round());
+        step(new FormationInput.Done(Task.START));
+        observe(ids(1), false, false);
+        repeat(100, new Round(List.of(), List.of(), 1));
+        assertThat(all(FormationEffect.Discard.class)).isEmpty();
+        repeat(1, round(empty(1)));
+        assertThat(all(FormationEffect.Discard.class)).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatFindsItsRemovalWhileItStartsReportsNoFailure() {
+        start(3, false, FORMED, THREE);
+        end(round());
+        step(new FormationInput.Removed());
+        step(new FormationInput.Failed(Task.START, "removed"));
+        assertThat(all(FormationEffect.Discard.class)).hasSize(1);
+        assertThat(logged()).isEmpty();
+    }
+
+    @Test
     void aLeaveThatNeverEndsDelaysTheCloseByTwentySeconds() {
         run(true, FORMED, List.of(listed(1), listed(2), listed(3), listed(4)));
         List<StoreReplica> replicas = IntStream.of(1, 2, 3, 4)
