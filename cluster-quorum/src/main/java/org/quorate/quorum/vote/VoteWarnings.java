@@ -29,7 +29,8 @@ public final class VoteWarnings {
                 out.add(
                         "two_node with wait_for_all: 0: a node that starts without a connection to the other one is quorate alone");
         }
-        if (settings.nodes().size() > 1 && nothingBreaksATie(options) && canTie(settings.nodes()))
+        boolean isGrowing = settings.nodes().stream().anyMatch(node -> node.hasPlaceholder() && node.votes() == 0);
+        if (settings.nodes().size() > 1 && !isGrowing && nothingBreaksATie(options) && canTie(settings.nodes()))
             out.add(tie(settings.nodes()));
         if (options.listedVotes() > options.configuredVotes())
             out.add("expected_votes " + options.configuredVotes() + " is less than the " + options.listedVotes()

@@ -171,6 +171,16 @@ class VoteOptionsTest {
     }
 
     @Test
+    void aReplicaThatWaitsForItsVoteMakesNoTie() {
+        List<NodeConfig> three = List.of(
+                NodeConfig.of(1, "a", "a.invalid"),
+                NodeConfig.of(2, "b", "b.invalid"),
+                NodeConfig.of(3, "c", "c.invalid").withVotes(0));
+        QuorumSettings settings = new QuorumSettings(NodeId.of(1), three, new TreeMap<>(), Map.of());
+        assertThat(VoteWarnings.of(VoteOptions.of(settings), settings)).isEmpty();
+    }
+
+    @Test
     void whatCanEndInATieIsNamedUnlessSomethingBreaksIt() {
         assertThat(warnings(votes(1, 1)))
                 .singleElement()
