@@ -186,8 +186,7 @@ final class ConfigChange {
         StoredConfig stored = files.read();
         names.add(stored.settings());
         checkVersion(stored.version());
-        Optional<Problem> forbidden = objection(stored);
-        if (forbidden.isPresent()) throw ChangeErrors.of(List.of(forbidden.get()), "");
+        checkRules(stored);
         Planned planned = new ChangePlan(stored, cluster.self(), files, host, random).make(intent, present);
         warnings.addAll(planned.warnings());
         List<Problem> problems = new ArrayList<>(planned.problems());
@@ -198,6 +197,7 @@ final class ConfigChange {
             if (!problems.isEmpty() || next.isEmpty()) throw ChangeErrors.of(named(problems), planned.text());
             if (isRehearsal) return report(stored, planned, problems);
             progress(Step.COMMITTING);
+            checkRules(stored); // nodes may have come and gone while the members checked
             commit(next.get(), present);
             isProbing = false;
         } finally {
@@ -205,6 +205,11 @@ final class ConfigChange {
         }
         settle(planned);
         return report(stored, planned, List.of());
+    }
+
+    private void checkRules(StoredConfig stored) {
+        Optional<Problem> forbidden = objection(stored);
+        if (forbidden.isPresent()) throw ChangeErrors.of(List.of(forbidden.get()), "");
     }
 
     private Optional<Problem> objection(StoredConfig stored) {

@@ -6,6 +6,7 @@ import static org.quorate.core.reconfig.ChangeLab.refusal;
 import static org.quorate.core.reconfig.ChangeLab.until;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -136,6 +137,26 @@ class LiveChangesTest {
                         .isEqualTo(lab.text(2))
                         .isEqualTo(lab.text(3));
             }
+        }
+    }
+
+    @Test
+    void aNodeThatReturnsDuringItsRemovalForAbsenceStays() throws Exception {
+        try (ChangeLab lab = new ChangeLab(folder, 3)) {
+            lab.startAll();
+            lab.stop(3);
+            lab.awaitTogether(2);
+            ChangeOptions returning = PLAIN.onProgress(step -> {
+                if (!step.step().equals("COMMITTING")) return;
+                try {
+                    lab.start(3, HostDisk.of(lab.of(3)));
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+                lab.awaitTogether(3);
+            });
+            assertThat(refusal(lab.service(1).removeAbsent(3, returning))).containsExactly("NODE_ONLINE");
+            assertThat(lab.text(1)).contains("nodeid: 3");
         }
     }
 
