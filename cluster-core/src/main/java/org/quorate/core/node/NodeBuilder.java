@@ -277,12 +277,20 @@ public final class NodeBuilder implements ClusterManager.Builder {
             throw new IllegalStateException("a replica needs a data directory that outlives it; set it with dataDir,"
                     + " or make the formation disposable");
         wait.forOneOf(links.stream().map(Link::address).toList());
-        NodeEnvironment environment = environment(dataDir != null ? dataDir : ReplicaStart.temporaryDirectory());
-        EmbeddedClusterManager node = new ReplicaStart(
-                        replicas, environment, dataDir == null, options, leases, secretIterations)
-                .run(progress, isCancelled);
-        if (!node.hadData()) awaitData(node, FIRST_DATA, FIRST_DATA);
-        return node;
+        long began = System.nanoTime();
+        while (true) {
+            NodeEnvironment environment = environment(dataDir != null ? dataDir : ReplicaStart.temporaryDirectory());
+            EmbeddedClusterManager node = new ReplicaStart(
+                            replicas, environment, dataDir == null, options, leases, secretIterations)
+                    .run(began, progress, isCancelled);
+            try {
+                if (!node.hadData()) awaitData(node, FIRST_DATA, FIRST_DATA);
+                return node;
+            } catch (ClusterException ended) {
+                // The application has not seen the node, so the replica goes on as an empty one.
+                if (ended.code() != ClusterException.Code.REMOVED) throw ended;
+            }
+        }
     }
 
     private EmbeddedClusterManager startFixed(Function<FixedConfig, NodeSettings> fixed, AddressWait wait) {

@@ -84,9 +84,8 @@ final class ReplicaStart {
         }
     }
 
-    /** Returns the node when it is a member of a formed cluster. Blocks. */
-    EmbeddedClusterManager run(Consumer<Progress> progress, BooleanSupplier isCancelled) {
-        long began = System.nanoTime();
+    /** Returns the node when it is a member of a formed cluster. Blocks; the timeout counts from {@code began}. */
+    EmbeddedClusterManager run(long began, Consumer<Progress> progress, BooleanSupplier isCancelled) {
         RunningReplica replica = open();
         boolean done = false;
         try {

@@ -169,6 +169,30 @@ class FormedClusterTest {
 
     @Test
     @Tag("long")
+    void aReplicaThatIsRemovedBeforeItHasDataJoinsAgainInTheSameStart() throws IOException {
+        try (Replicas replicas = new Replicas(top, 3, same -> same)) {
+            replicas.form();
+            get(replicas.node("app-0").store().put("order", "42"));
+            replicas.stop("app-2");
+            await().atMost(PATIENCE)
+                    .until(() -> replicas.node("app-0").view().members().size() == 2);
+            get(replicas.node("app-0").admin().removeNode("app-2"));
+            replicas.stop("app-0", "app-1");
+            try (var files = Files.newDirectoryStream(top.resolve("app-2"), "store.*")) {
+                for (Path each : files) Files.delete(each);
+            }
+
+            replicas.start("app-2", replicas.seeds.get(2));
+            await().atMost(PATIENCE).until(() -> Files.exists(top.resolve("app-2/store.db")));
+            replicas.start("app-0", replicas.seeds.get(0));
+            replicas.start("app-1", replicas.seeds.get(1));
+            replicas.awaitWhole();
+            assertHasOrder(replicas.node("app-2"));
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aRemovedReplicaStopsAndJoinsAgainAtItsNextStart() {
         try (Replicas replicas = new Replicas(top, 3, same -> same)) {
             replicas.form();
