@@ -73,11 +73,20 @@ public record Manifest(
 
     /** Returns the names of the first pods. */
     public List<String> podNames() {
-        return IntStream.range(0, replicas).mapToObj(each -> name + "-" + each).toList();
+        return IntStream.range(0, replicas).mapToObj(this::podName).toList();
+    }
+
+    /** Returns the name of a pod; the first has the number 0. */
+    public String podName(int number) {
+        return name + "-" + number;
     }
 
     /** Returns the value of an option of the agent, such as {@code --size}. */
     public String option(String option) {
+        return option(arguments, option);
+    }
+
+    static String option(List<String> arguments, String option) {
         return arguments.stream()
                 .filter(each -> each.startsWith(option + "="))
                 .map(each -> each.substring(option.length() + 1))

@@ -59,6 +59,7 @@ public final class Pods implements AutoCloseable {
     private long nameServer;
     private int addresses;
     private boolean isDnsFrozen;
+    private boolean isIpv6;
 
     private Pods(String service, Path folder, Sandbox sandbox) {
         this.service = service;
@@ -139,6 +140,15 @@ public final class Pods implements AutoCloseable {
 
     // ---- pods
 
+    /** Call this before the first start. All names then have only IPv6 addresses: {@code fd88::} and the IPv4 address. */
+    public synchronized void useIpv6() {
+        isIpv6 = true;
+    }
+
+    private String named(String address) {
+        return isIpv6 ? "fd88::" + address : address;
+    }
+
     /** Creates a pod with a new address, publishes it, and runs {@code command} in it. */
     public HostProcess start(String name, List<String> command) {
         return start(name, newAddress(), true, command);
@@ -165,7 +175,7 @@ public final class Pods implements AutoCloseable {
     }
 
     private long createHost(String name, String address) {
-        write("etc/" + name + ".hosts", "127.0.0.1 localhost\n%s %s.%s %2$s\n".formatted(address, name, DOMAIN));
+        write("etc/" + name + ".hosts", "127.0.0.1 localhost\n%s %s.%s %2$s\n".formatted(named(address), name, DOMAIN));
         String mounts = """
                 hostname %1$s
                 mkdir -p -m 700 volumes/%1$s
@@ -197,7 +207,9 @@ public final class Pods implements AutoCloseable {
                 ip link add %1$s type veth peer name eth0 address %2$s netns %3$s
                 ip link set %1$s master br0 up
                 nsenter -t %3$s -n sh -ec 'ip link set lo up; ip addr add %4$s/16 dev eth0; ip link set eth0 up'
-                """.formatted(port(name), hardware, holder, address));
+                nsenter -t %3$s -n ip route add 10.89.0.0/16 via %5$s
+                """.formatted(port(name), hardware, holder, address, NAME_SERVER));
+        if (isIpv6) shell("nsenter -t " + holder + " -n ip addr add " + named(address) + "/64 dev eth0 nodad");
         return holder;
     }
 
@@ -282,6 +294,12 @@ public final class Pods implements AutoCloseable {
         loadRecords();
     }
 
+    /** Adds so many addresses to the service, at which nothing answers. They are routed, so they fill no ARP cache. */
+    public synchronized void publishSilent(int count) {
+        for (int i = 0; i < count; i++) records.put("silent-" + i, "10.89." + i / 250 + "." + (1 + i % 250));
+        loadRecords();
+    }
+
     /** Removes the record of a pod. */
     public synchronized void hide(String name) {
         if (records.remove(name) != null) loadRecords();
@@ -305,7 +323,8 @@ public final class Pods implements AutoCloseable {
         write(
                 "etc/records",
                 records.entrySet().stream()
-                        .map(each -> "%s %s.%s %s.%3$s\n".formatted(each.getValue(), each.getKey(), DOMAIN, service))
+                        .map(each ->
+                                "%s %s.%s %s.%3$s\n".formatted(named(each.getValue()), each.getKey(), DOMAIN, service))
                         .collect(Collectors.joining()));
         long before = loads();
         shell("kill -HUP " + nameServer);
@@ -337,7 +356,13 @@ public final class Pods implements AutoCloseable {
         dropBetweenPods("ip protocol " + protocol);
     }
 
-    /** Ends all effects of {@link #split} and {@link #drop}. */
+    /** Drops UDP between one pod and the others, until {@link #heal}. */
+    public synchronized void dropUdpOf(String name) {
+        dropBetweenPods("iifname " + port(name) + " ip protocol udp");
+        dropBetweenPods("oifname " + port(name) + " ip protocol udp");
+    }
+
+    /** Lets all pods reach each other again. */
     public void heal() {
         shell("nft 'add table bridge faults; delete table bridge faults'");
     }

@@ -7,11 +7,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.cli.Main;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.files.PhaseFile;
 import org.quorate.interop.Await;
 
 /** The agents of a {@link Manifest} on {@link Pods}. This JVM asks them through the admin sockets in their volumes. */
@@ -34,11 +37,18 @@ public record Replicas(Manifest manifest, Pods pods) implements AutoCloseable {
         }
     }
 
-    /** Returns the agent's command, with further options. */
+    /** Returns the agent's command with further options. One like {@code --size=5} replaces that of the manifest. */
     public List<String> command(String... options) {
+        return Pods.java(Main.class, arguments(options));
+    }
+
+    /** Returns the arguments of {@link #command}. */
+    public List<String> arguments(String... options) {
         List<String> arguments = new ArrayList<>(manifest.arguments());
+        for (String option : options)
+            if (option.contains("=")) arguments.removeIf(each -> each.startsWith(option.replaceFirst("=.*", "=")));
         arguments.addAll(List.of(options));
-        return Pods.java(Main.class, arguments);
+        return arguments;
     }
 
     /** Starts pods with new addresses. */
@@ -69,6 +79,48 @@ public record Replicas(Manifest manifest, Pods pods) implements AutoCloseable {
     /** Whether an agent answers that its node is ready. */
     public boolean isReady(String name) {
         return answer(name, "ready").isTrue("ready");
+    }
+
+    /** Waits until an agent is not ready, and gives a reason with all these parts. Prints the reason. */
+    public void awaitWaiting(String name, String... parts) {
+        JsonObject answer = Await.value(
+                LIMIT,
+                name + " waits because of " + List.of(parts),
+                pods::report,
+                () -> Optional.of(answer(name, "ready")),
+                each -> !each.isTrue("ready")
+                        && each.text("reason")
+                                .filter(reason -> List.of(parts).stream().allMatch(reason::contains))
+                                .isPresent());
+        System.out.println(name + ": " + answer.text("reason").orElseThrow());
+    }
+
+    /** Returns the id of an agent's store. */
+    public String storeId(String name) {
+        return ask(name, "store status", new JsonObject()).text("id").orElseThrow();
+    }
+
+    /** Writes an entry through an agent. */
+    public void put(String name, String path, String text) {
+        ask(name, "store put", new JsonObject().put("path", path).put("text", text));
+    }
+
+    /** Reads the latest value of an entry through an agent. */
+    public String get(String name, String path) {
+        return ask(name, "store get", new JsonObject().put("path", path).put("latest", true))
+                .text("text")
+                .orElseThrow();
+    }
+
+    /** Returns the phase on the disk of a pod. */
+    public FormationPhase phase(String name) {
+        return PhaseFile.read(dataDir(name)).orElse(FormationPhase.EMPTY);
+    }
+
+    /** Kills these pods and deletes their volumes. */
+    public void lose(String... names) {
+        pods.kill(names);
+        for (String name : names) pods.wipe(name);
     }
 
     private JsonObject answer(String name, String command) {

@@ -1,0 +1,208 @@
+package org.quorate.qa.pods;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.ClusterException;
+import org.quorate.ClusterManager;
+import org.quorate.Formation;
+import org.quorate.Lease;
+import org.quorate.StoreEntry;
+import org.quorate.StoreReplica;
+import org.quorate.StoreStatus;
+import org.quorate.agent.json.JsonObject;
+import org.quorate.interop.Await;
+
+/**
+ * An application for {@link Pods} that embeds a node by formation, with the options of an agent. It writes
+ * all the time, competes for the lock {@link #SHARED}, and keeps a lock of its own name. In {@link Pods#SECRETS}, it
+ * appends what it was promised to {@code NAME.history} for {@link History}, and keeps {@code NAME.state} current.
+ */
+final class Workload {
+    static final String SHARED = "shared";
+
+    private static final Duration STEP = Duration.ofMillis(50);
+    private static final Duration STATE_STEP = Duration.ofMillis(200);
+    private static final Duration TURN = Duration.ofSeconds(1);
+    private static final int WRITES_PER_ENTRY = 100;
+    private static final String NAME = System.getenv("HOSTNAME");
+
+    private final ClusterManager node;
+    private final String run = NAME + "-" + System.nanoTime();
+    private long writes; // confined to the writer
+    private boolean isClosing; // guarded by this
+
+    private Workload(ClusterManager node) {
+        this.node = node;
+    }
+
+    public static void main(String[] args) {
+        System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
+        System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
+        System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "HH:mm:ss.SSS");
+        System.setProperty("org.slf4j.simpleLogger.showShortLogName", "true");
+        List<String> options = List.of(args);
+        Formation formation = Formation.of(Manifest.option(options, "--form"))
+                .seeds(Manifest.option(options, "--seed"))
+                .size(Integer.parseInt(Manifest.option(options, "--size")))
+                .secretFile(Path.of(Manifest.option(options, "--secret-file")));
+        if (options.contains("--disposable")) formation = formation.disposable();
+        if (options.stream().anyMatch(each -> each.startsWith("--remove-after=")))
+            formation = formation.removeAfter(Duration.parse("PT" + Manifest.option(options, "--remove-after")));
+        if (options.stream().anyMatch(each -> each.startsWith("--also-accept-file=")))
+            formation = formation.alsoAcceptFile(Path.of(Manifest.option(options, "--also-accept-file")));
+        while (true) {
+            ClusterManager node = ClusterManager.builder()
+                    .dataDir(Path.of(Manifest.option(options, "--data-dir")))
+                    .formation(formation)
+                    .start();
+            try {
+                new Workload(node).work();
+                return;
+            } catch (CompletionException ended) {
+                if (!(ended.getCause() instanceof ClusterException why)
+                        || (why.code() != ClusterException.Code.REMOVED
+                                && why.code() != ClusterException.Code.CLUSTER_LOST)) throw ended;
+                System.out.println("starting again: " + why);
+            }
+        }
+    }
+
+    private void work() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        repeat(this::write);
+        repeat(() -> hold(SHARED, TURN));
+        repeat(() -> hold(NAME, Duration.ofDays(1)));
+        repeat(this::describe);
+        node.whenClosed().join();
+    }
+
+    private void close() {
+        synchronized (this) {
+            record("close");
+            isClosing = true;
+        }
+        node.close();
+    }
+
+    private void repeat(Runnable action) {
+        Thread thread = new Thread(() -> {
+            while (isOpen()) {
+                try {
+                    action.run();
+                } catch (CompletionException | ClusterException refused) {
+                    Await.pass(STEP);
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private synchronized boolean isOpen() {
+        return !isClosing && !node.whenClosed().isDone();
+    }
+
+    /** Appends to what the store has, so that a lost write stays lost although the number of entries is limited. */
+    private void write() {
+        long begin = System.nanoTime();
+        String path = "writes/" + run + "/" + ++writes / WRITES_PER_ENTRY;
+        while (isOpen()) {
+            try {
+                String before = node.store().get(path).map(StoreEntry::text).orElse("");
+                node.store().put(path, before + writes + "\n").join();
+                record("write", path + "#" + writes, begin);
+                break;
+            } catch (CompletionException refused) {
+                Await.pass(STEP);
+            }
+        }
+        Await.pass(STEP);
+    }
+
+    private void hold(String lock, Duration time) {
+        try (Lease lease = node.locks().acquire(lock).join()) {
+            long begin = System.nanoTime();
+            long promised = begin;
+            for (long now = begin; now - begin < time.toNanos(); now = System.nanoTime()) {
+                Duration remaining = lease.remaining();
+                if (remaining.isZero()) {
+                    record("lost", lock, lease.fencingToken());
+                    return;
+                }
+                if (now + remaining.toNanos() > promised + STEP.toNanos()) {
+                    promised = now + remaining.toNanos();
+                    record("held", lock, lease.fencingToken(), begin, promised);
+                }
+                Await.pass(STEP);
+            }
+            record("release", lock, lease.fencingToken());
+        }
+    }
+
+    /** Also lists the writes in the store in {@code NAME.entries}, if the file {@code NAME.list} asks for that. */
+    private void describe() {
+        long now = System.nanoTime();
+        StoreStatus store = node.store().status().join();
+        long voters = store.replicas().stream()
+                .filter(each -> each.isVoter() && each.state() == StoreReplica.State.CURRENT)
+                .count();
+        replace(
+                "state",
+                new JsonObject()
+                        .put("at", Long.toString(now))
+                        .put("ready", node.readiness().isReady())
+                        .put("members", node.view().members().size())
+                        .put("voters", voters)
+                        .put("replicas", store.replicas().size())
+                        .put("listed", node.quorum().expectedVotes())
+                        .toString());
+        store.id().ifPresent(id -> record("store", id));
+        if (Files.exists(file("list")) && !Files.exists(file("entries")))
+            replace(
+                    "entries",
+                    node.store()
+                            .latest()
+                            .join()
+                            .walk("writes")
+                            .filter(each -> !each.isDirectory())
+                            .flatMap(each -> each.text().lines().map(line -> each.path() + "#" + line))
+                            .collect(Collectors.joining("\n")));
+        Await.pass(STATE_STEP);
+    }
+
+    /** A write that is acknowledged during the close counts, but a lease is not used any more. */
+    private synchronized void record(String kind, Object... fields) {
+        if (isClosing && !kind.equals("write")) return;
+        String line = Stream.concat(Stream.of(kind, run, System.nanoTime()), Stream.of(fields))
+                .map(String::valueOf)
+                .collect(Collectors.joining(" ", "", "\n"));
+        try {
+            Files.writeString(file("history"), line, CREATE, APPEND);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private static void replace(String kind, String text) {
+        try {
+            Files.move(Files.writeString(file("draft"), text), file(kind), ATOMIC_MOVE);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private static Path file(String kind) {
+        return Path.of(Pods.SECRETS, NAME + "." + kind);
+    }
+}
