@@ -47,6 +47,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
           <groupId>org.jgroups</groupId>
           <artifactId>jgroups-raft</artifactId>
           <version>${jgroups-raft.version}</version>
