@@ -275,7 +275,18 @@ final class ViewSession {
 
     private void onAppend(GroupMember sender, LogEntry entry) {
         if (entry instanceof LogEntry.Voters && sender.node().equals(replica.node)) isProposing = false;
-        if (agreement.isStarted()) append(entry);
+        if (!agreement.isStarted()) return;
+        if (entry instanceof LogEntry.Voters change && agreement.isAllowed(change.voters()))
+            replica.voterChanges.ordered(
+                    sender.node(), votersKnownTo(sender), agreement.electorate().voters(), change);
+        append(entry);
+    }
+
+    private Set<UUID> votersKnownTo(GroupMember member) {
+        for (Report each : agreement.reports().values())
+            if (member.equals(agreement.senders().get(each.replica())))
+                return each.electorate().voters().keySet();
+        return Set.of();
     }
 
     private void append(LogEntry entry) {

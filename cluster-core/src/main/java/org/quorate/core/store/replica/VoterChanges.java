@@ -1,6 +1,8 @@
 package org.quorate.core.store.replica;
 
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,11 +17,19 @@ import org.quorate.engine.Effects;
  * everything, and removes the replicas of nodes that leave.
  */
 final class VoterChanges {
+    private static final int MAX_RETIRED = 64;
+
     private final UUID replica;
     private final NodeId node;
     private final SortedSet<NodeId> retiring = new TreeSet<>();
     /** Whether this replica does not ask to become a voter until it is restarted. */
     private boolean isRetired;
+    /** Whether the change under way leaves this replica out only because its sender did not know it. */
+    private boolean isOverlooked;
+    /** The last nodes that were to be removed, the oldest first. */
+    private final Set<NodeId> retired = new LinkedHashSet<>();
+    /** Those of them that the change under way brings back, because its sender did not know of their removal. */
+    private final SortedSet<NodeId> revived = new TreeSet<>();
 
     VoterChanges(UUID replica, NodeId node) {
         this.replica = replica;
@@ -29,12 +39,31 @@ final class VoterChanges {
     /** Removes the replicas of a node from the voters as soon as possible. */
     void retire(NodeId leaving) {
         retiring.add(leaving);
+        if (retired.add(leaving) && retired.size() > MAX_RETIRED)
+            retired.remove(retired.iterator().next());
         if (leaving.equals(node)) isRetired = true;
     }
 
-    /** A change of the voters is committed. A replica that is removed by it was removed on purpose. */
+    /**
+     * A change of the voters is in the log. It names all voters, so it undoes any change that has overtaken it.
+     *
+     * @param known the voters in the last report of its sender
+     */
+    void ordered(NodeId sender, Set<UUID> known, SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
+        isOverlooked = !known.contains(replica);
+        revived.clear();
+        change.voters().forEach((each, owner) -> {
+            if (before.containsKey(each)) return;
+            if (owner.equals(sender)) retired.remove(owner);
+            else if (retired.contains(owner)) revived.add(owner);
+        });
+    }
+
+    /** A change of the voters is committed. What it has undone by mistake is asked for again. */
     void applied(SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
-        isRetired |= before.containsKey(replica) && !change.voters().containsKey(replica);
+        isRetired |= before.containsKey(replica) && !change.voters().containsKey(replica) && !isOverlooked;
+        retiring.addAll(revived);
+        revived.clear();
     }
 
     /** Reports the nodes that have no voter any more. */

@@ -146,6 +146,54 @@ class ReplicaEngineTest {
     }
 
     @Test
+    void aNewVoterThatALateProposalLeavesOutVotesAgain() {
+        ReplicaWorld world = new ReplicaWorld(
+                new SplittableRandom(1), 1, 2, 0, Tie.NOTHING, new ReplicaLimits(50, 1 << 20, 100, 1 << 20), PlantedFault.NONE);
+        world.form(world.nodes);
+        delayProposalOf(world.nodes.get(1), world);
+        assertThat(voters(world)).containsExactly(1, 3);
+        world.settle(2);
+        assertThat(voters(world)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aRemovedVoterThatALateProposalBringsBackIsRemovedAgain() {
+        ReplicaWorld world = world(4, 0, Tie.NOTHING);
+        world.nodes.get(0).step(new ReplicaInput.Retire(NodeId.of(4)));
+        world.nodes.get(1).step(new ReplicaInput.Retire(NodeId.of(3)));
+        delayProposalOf(world.nodes.get(1), world);
+        assertThat(voters(world)).containsExactly(1, 2, 3);
+        world.settle(2);
+        assertThat(voters(world)).containsExactly(1, 2);
+    }
+
+    /** Lets everything happen, but {@code slow} sends nothing from its first change of the voters on. */
+    private static void delayProposalOf(SimulatedReplica slow, ReplicaWorld world) {
+        for (int step = 0; step < 1000; step++)
+            for (SimulatedReplica node : world.nodes) {
+                ReplicaWorld.Sent next = node.outbox.peek();
+                if (next != null && !(node == slow && isProposal(next.message()))) world.send(node);
+                if (node.delivered < node.ring.order.size()) world.deliver(node);
+                if (node.isWriting()) node.written();
+                node.tick();
+            }
+        assertThat(slow.outbox).isNotEmpty();
+    }
+
+    private static boolean isProposal(ReplicaMessage message) {
+        return message != null
+                && message.body() instanceof ReplicaMessage.Append append
+                && append.entry() instanceof LogEntry.Voters;
+    }
+
+    private static List<Integer> voters(ReplicaWorld world) {
+        return world.nodes.get(0).agreement.electorate().voters().values().stream()
+                .map(NodeId::value)
+                .sorted()
+                .toList();
+    }
+
+    @Test
     void allFoundersOfANewStoreVote() {
         ReplicaWorld world = world(0, 3, Tie.NOTHING);
         assertThat(world.nodes.get(1).isServing()).isTrue();
