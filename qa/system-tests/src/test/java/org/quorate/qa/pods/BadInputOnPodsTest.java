@@ -70,8 +70,8 @@ class BadInputOnPodsTest {
         String member = pods.address(all.get(0));
         waits(List.of(OTHER_SECRET), "another secret is used at", member, "Give all replicas the same secret");
         waits(List.of("--form=invoices"), "another name", member, "Give all replicas the same cluster name");
-        waits(List.of("--seed=orders-pears"), "found 1 of 3", "orders-pears has no address", "headless service");
-        waits(List.of("--seed=orders-pears", "--size=1"), "orders-pears has no address");
+        waits(List.of("--seed=orders-pears"), "found 1 of 3", "orders-pears:5404 has no address", "headless service");
+        waits(List.of("--seed=orders-pears", "--size=1"), "orders-pears:5404 has no address");
         waits(List.of("--seed=orders-peers:5405", "--size=1"), "no answer from", member + ":5405", "open its TCP port");
         waits(List.of("--node-name=" + all.get(0)), all.get(0), member, "its own host name");
 
@@ -112,7 +112,7 @@ class BadInputOnPodsTest {
     @Test
     void aThousandAddressesInTheRecord() throws IOException {
         pods.publishSilent(1000);
-        waits(List.of(OTHER_SECRET, "--size=1"), "orders-peers has 1004 addresses", "name only the replicas");
+        waits(List.of(OTHER_SECRET, "--size=1"), "orders-peers:5404 has 1004 addresses", "name only the replicas");
         checkUnharmed();
 
         cluster.stop(all.subList(0, 1));

@@ -102,7 +102,8 @@ public record Replicas(Manifest manifest, Pods pods) implements AutoCloseable {
 
     /** Writes an entry through an agent. */
     public void put(String name, String path, String text) {
-        ask(name, "store put", new JsonObject().put("path", path).put("text", text));
+        JsonObject step = new JsonObject().put("step", "put").put("path", path).put("text", text);
+        ask(name, "store commit", new JsonObject().put("steps", List.of(step)));
     }
 
     /** Reads the latest value of an entry through an agent. */
