@@ -148,7 +148,13 @@ class ReplicaEngineTest {
     @Test
     void aNewVoterThatALateProposalLeavesOutVotesAgain() {
         ReplicaWorld world = new ReplicaWorld(
-                new SplittableRandom(1), 1, 2, 0, Tie.NOTHING, new ReplicaLimits(50, 1 << 20, 100, 1 << 20), PlantedFault.NONE);
+                new SplittableRandom(1),
+                1,
+                2,
+                0,
+                Tie.NOTHING,
+                new ReplicaLimits(50, 1 << 20, 100, 1 << 20),
+                PlantedFault.NONE);
         world.form(world.nodes);
         delayProposalOf(world.nodes.get(1), world);
         assertThat(voters(world)).containsExactly(1, 3);

@@ -35,7 +35,8 @@ class FoundingOnPodsTest {
         try (Replicas replicas = Replicas.open(manifest, folder)) {
             Pods pods = replicas.pods();
             pods.start(all[2], pods.newAddress(), false, replicas.command());
-            replicas.awaitWaiting(all[2], "found 1 of 3", "orders-peers:5404 has no address", "publishNotReadyAddresses");
+            replicas.awaitWaiting(
+                    all[2], "found 1 of 3", "orders-peers:5404 has no address", "publishNotReadyAddresses");
             pods.start(all[0], pods.newAddress(), false, replicas.command());
             pods.publish(all[2], pods.address(all[2]));
             replicas.awaitWaiting(all[2], "found 2 of 3", "Start more replicas");
