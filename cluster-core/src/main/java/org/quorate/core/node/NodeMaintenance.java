@@ -171,7 +171,7 @@ final class NodeMaintenance implements NodeService {
     }
 
     private boolean isStopped() {
-        return runtime.state() == NodeState.LEFT || runtime.state() == NodeState.FAILED;
+        return runtime.hasStopped();
     }
 
     private boolean isAlone() {

@@ -1,5 +1,6 @@
 package org.quorate.core.node;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ final class NodeObserver implements AutoCloseable {
     private final ReplicaNode node;
     private final Consumer<FormationInput> engine;
     private final Semaphore events = new Semaphore(0);
+    private final AtomicBoolean hasEvent = new AtomicBoolean();
     private final Thread thread;
     private boolean isClosed; // guarded by this
 
@@ -72,17 +74,24 @@ final class NodeObserver implements AutoCloseable {
         return observer;
     }
 
-    /** Looks at the node soon. */
+    /** Looks at the node now, and again for the consequences of an event. */
     void wake() {
+        hasEvent.set(true);
+        glance();
+    }
+
+    /** Looks at the node once, in case a blocked listener holds an event back. */
+    void glance() {
         if (events.availablePermits() == 0) events.release();
     }
 
     private synchronized boolean isOver() {
-        return isClosed || node.parts().runtime().state() != org.quorate.core.runtime.NodeState.MEMBER;
+        return isClosed || node.hasStopped();
     }
 
     private void look() throws InterruptedException {
-        boolean hasChanged = events.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
+        boolean unused = events.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
+        boolean hasChanged = hasEvent.getAndSet(false);
         if (isOver()) return;
         NodeState now;
         try {

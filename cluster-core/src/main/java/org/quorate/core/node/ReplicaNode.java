@@ -79,6 +79,10 @@ final class ReplicaNode implements FormedMember {
         return parts;
     }
 
+    boolean hasStopped() {
+        return parts.runtime().hasStopped();
+    }
+
     StoredConfig config() {
         return maintenance.services().changes().stored();
     }

@@ -259,7 +259,7 @@ final class RunningReplica implements FormationEffect.Host {
         if (input instanceof FormationInput.Listed now) files.setRoster(now.roster());
         if (input instanceof FormationInput.Removed) isRemoved = true;
         Run present = run;
-        if (input instanceof FormationInput.Asked && present != null) present.observer.wake();
+        if (input instanceof FormationInput.Asked && present != null) present.observer.glance();
         loop.submit(input);
     }
 

@@ -126,6 +126,11 @@ public final class NodeRuntime implements AutoCloseable {
         return life.state();
     }
 
+    /** Whether the node has left the ring or has failed. */
+    public boolean hasStopped() {
+        return state() == NodeState.LEFT || state() == NodeState.FAILED;
+    }
+
     /** Returns the view and the quorum. */
     public Membership membership() {
         return parts.membership;
