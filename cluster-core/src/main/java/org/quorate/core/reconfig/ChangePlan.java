@@ -1,5 +1,6 @@
 package org.quorate.core.reconfig;
 
+import org.quorate.core.config.Placeholder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ final class ChangePlan {
         int removed = removed(after);
         Roster roster = roster(after, text, removed, intent);
         boolean mayHaveKey = removed != 0 || idOf(before, edit) != 0; // a machine that is not a member afterwards
-        boolean rotates = edit instanceof ConfEdit.RotateKey || (mayHaveKey && fresh.needsKey());
+        boolean rotates = edit instanceof ConfEdit.RotateKey || (mayHaveKey && fresh.needsKey() && !isScaling(intent));
         Optional<SealedKey> newKey =
                 rotates && mayRotate(after, roster, edit) ? Optional.of(newKey(roster)) : Optional.empty();
         CommittedConfig next =
@@ -190,6 +191,11 @@ final class ChangePlan {
                 problems.isEmpty() ? Optional.of(next) : Optional.empty(),
                 newKey.isPresent(),
                 removed);
+    }
+
+    /** Replicas come and go all the time, and one that has gone still has the secret, which would get it a new key. */
+    private boolean isScaling(ChangeIntent intent) {
+        return Placeholder.isUsedBy(before) && (intent.purpose() == Purpose.LEAVE || intent.purpose() == Purpose.ABSENCE);
     }
 
     private Planned planned(

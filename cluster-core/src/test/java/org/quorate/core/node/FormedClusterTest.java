@@ -256,7 +256,7 @@ class FormedClusterTest {
 
     @Test
     @Tag("long")
-    void sevenReplicasShrinkToThreeAtOnce() {
+    void sevenReplicasShrinkToThreeAtOnce() throws IOException {
         try (Replicas replicas = new Replicas(top, 3, same -> same)) {
             replicas.form();
             for (int i = 3; i < 7; i++) replicas.start("app-" + i, LoopbackAddress.random());
@@ -264,11 +264,14 @@ class FormedClusterTest {
             Lease own = get(replicas.node("app-0").locks().acquire("stays"));
             Lease theirs = get(replicas.node("app-6").locks().acquire("moves"));
 
+            byte[] key = Files.readAllBytes(top.resolve("app-0/authkey"));
+
             replicas.stop("app-3", "app-4", "app-5", "app-6");
 
             assertThat(theirs.isValid()).isFalse();
             replicas.awaitWhole();
             assertThat(own.isValid()).isTrue();
+            assertThat(top.resolve("app-0/authkey")).hasBinaryContent(key);
             assertThat(get(replicas.node("app-1").locks().tryAcquire("moves", LockOptions.DEFAULT)))
                     .isPresent();
         }
