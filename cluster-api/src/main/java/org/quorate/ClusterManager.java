@@ -108,7 +108,8 @@ public interface ClusterManager extends AutoCloseable {
 
     /**
      * Completes when the node has stopped and released its resources: normally after {@link #close} or {@link #leave},
-     * exceptionally with a {@link ClusterException} if the node had to stop.
+     * exceptionally with a {@link ClusterException} if the node had to stop. Each call returns a new future, which the
+     * node keeps until then; so a liveness probe should call this once and keep the result.
      */
     CompletableFuture<Void> whenClosed();
 

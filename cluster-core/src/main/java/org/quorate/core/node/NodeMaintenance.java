@@ -19,7 +19,6 @@ import org.quorate.Quorum;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.NodeService;
-import org.quorate.core.runtime.NodeState;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.ServiceLoop;
 import org.slf4j.Logger;

@@ -25,6 +25,7 @@ import org.quorate.Progress;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.NameRule;
+import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectory;
@@ -179,8 +180,18 @@ final class ReplicaStart {
                     Code.WRONG_CLUSTER,
                     "the data directory " + dataDir + " belongs to the cluster " + cluster + ", not to "
                             + formation.clusterName() + "; use that name, or choose another directory");
+        if (!stored.directory().warnings(environment.clock()).isEmpty()) renewCertificate();
         for (String warning : stored.warnings(environment.clock())) LOG.warn("{}", warning);
         return Optional.of(stored.name());
+    }
+
+    /** No operator prepares a replica. Its key stays the same. */
+    private void renewCertificate() {
+        try {
+            var unused = CertificateUpdate.run(dataDir, false, environment.host(), environment.clock());
+        } catch (ClusterException refused) {
+            LOG.warn("{}", refused.getMessage());
+        }
     }
 
     /** Takes the first place whose two ports are free. */

@@ -1,6 +1,5 @@
 package org.quorate.core.reconfig;
 
-import org.quorate.core.config.Placeholder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.quorate.core.config.ConfEditor;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.EditedConf;
 import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.ClusterFiles;
@@ -195,7 +195,8 @@ final class ChangePlan {
 
     /** Replicas come and go all the time, and one that has gone still has the secret, which would get it a new key. */
     private boolean isScaling(ChangeIntent intent) {
-        return Placeholder.isUsedBy(before) && (intent.purpose() == Purpose.LEAVE || intent.purpose() == Purpose.ABSENCE);
+        return Placeholder.isUsedBy(before)
+                && (intent.purpose() == Purpose.LEAVE || intent.purpose() == Purpose.ABSENCE);
     }
 
     private Planned planned(

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.quorate.Formation;
 import org.quorate.Lease;
 import org.quorate.LockOptions;
 import org.quorate.StoreEntry;
+import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.testkit.LoopbackAddress;
 
@@ -140,6 +142,22 @@ class FormedClusterTest {
             assertThat(get(hadFilesAtItsEnd)).isFalse();
             replicas.form();
             assertThat(storeOf(replicas.node("app-0"))).isNotEqualTo(store);
+        }
+    }
+
+    @Test
+    void aReplicaRenewsItsCertificateWhenItStarts() {
+        try (Replicas replicas = new Replicas(top, 1, same -> same)) {
+            replicas.form();
+            replicas.stop("app-0");
+            Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(725));
+            NodeDirectory directory = NodeDirectory.at(top.resolve("app-0"));
+            assertThat(directory.warnings(later)).isNotEmpty();
+
+            replicas.start("app-0", replicas.builder("app-0", replicas.seeds.get(0), later));
+            replicas.awaitWhole();
+
+            assertThat(directory.warnings(later)).isEmpty();
         }
     }
 

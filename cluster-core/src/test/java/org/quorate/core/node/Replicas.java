@@ -52,7 +52,11 @@ final class Replicas implements AutoCloseable {
     }
 
     ClusterManager.Builder builder(String name, String address) {
-        return NodeBuilder.on(new SystemHost(), Clock.systemUTC())
+        return builder(name, address, Clock.systemUTC());
+    }
+
+    ClusterManager.Builder builder(String name, String address, Clock clock) {
+        return NodeBuilder.on(new SystemHost(), clock)
                 .secretIterations(2)
                 .dataDir(top.resolve(name))
                 .nodeName(name)
