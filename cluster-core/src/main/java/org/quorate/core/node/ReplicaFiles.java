@@ -24,6 +24,7 @@ import org.quorate.core.formation.FormationRules;
 import org.quorate.core.formation.engine.FormationInput;
 import org.quorate.core.formation.engine.FormationInput.Became;
 import org.quorate.core.formation.engine.ListedNode;
+import org.quorate.core.formation.engine.Standing;
 import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.client.JoinClient;
 import org.quorate.core.join.client.JoinOptions;
@@ -86,9 +87,9 @@ final class ReplicaFiles implements AutoCloseable {
         Identity own = phase == FormationPhase.EMPTY ? client().ownIdentity() : node.identity();
         String key = Fingerprint.ofKey(own.certificate());
         Became now = phase == FormationPhase.EMPTY
-                ? new Became(org.quorate.core.formation.engine.Identity.empty(key), List.of())
+                ? new Became(Standing.empty(key), List.of())
                 : new Became(
-                        new org.quorate.core.formation.engine.Identity(
+                        new Standing(
                                 key, phase, directory.cluster(), read().self().value()),
                         listed());
         identity = own;

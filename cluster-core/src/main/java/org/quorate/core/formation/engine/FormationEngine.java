@@ -131,7 +131,7 @@ public final class FormationEngine implements Engine<FormationInput, FormationEf
         if (ending != null) end(ending);
     }
 
-    private void become(Identity identity, List<ListedNode> roster) {
+    private void become(Standing identity, List<ListedNode> roster) {
         replica.become(identity, roster);
         founding = new Founding(replica, rounds);
         startup = new Startup(replica, peers, rounds);
@@ -145,7 +145,7 @@ public final class FormationEngine implements Engine<FormationInput, FormationEf
         if (isOwn(peer)) return false;
         Presence former = peers.hear(answer);
         if (hasAsked && replica.is(EMPTY) && isNews(former, peer)) rounds.hurry();
-        Identity before = replica.identity;
+        Standing before = replica.identity;
         boolean wasMember = replica.isMember();
         trial.meet(peer);
         return !peer.equals(former)
@@ -243,7 +243,7 @@ public final class FormationEngine implements Engine<FormationInput, FormationEf
     }
 
     private void publish() {
-        Identity self = replica.identity;
+        Standing self = replica.identity;
         Presence presence = new Presence(
                 settings.name(),
                 self.key(),

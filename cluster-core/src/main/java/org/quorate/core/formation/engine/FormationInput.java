@@ -12,7 +12,7 @@ import org.quorate.core.join.wire.Presence;
 public sealed interface FormationInput {
     /** The first input: what is on the disk. */
     record Start(
-            Identity identity,
+            Standing identity,
             List<ListedNode> roster,
             List<String> abandoned,
             Map<NodeId, InetSocketAddress> lastAddresses)
@@ -34,7 +34,7 @@ public sealed interface FormationInput {
     record Observed(NodeState state) implements FormationInput {}
 
     /** The successful end of a creation, a join or a discard: what is on the disk now. */
-    record Became(Identity identity, List<ListedNode> roster) implements FormationInput {}
+    record Became(Standing identity, List<ListedNode> roster) implements FormationInput {}
 
     /** The successful end of any other task. */
     record Done(Task task) implements FormationInput {}

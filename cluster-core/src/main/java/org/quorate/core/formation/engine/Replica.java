@@ -19,7 +19,7 @@ final class Replica {
     private record Attempt(FormationEffect effect, long endedAt) {}
 
     final ReplicaSettings settings;
-    Identity identity = Identity.empty("");
+    Standing identity = Standing.empty("");
     List<ListedNode> roster = List.of();
     List<String> abandoned = List.of();
     NodeState node = NodeState.STOPPED;
@@ -93,7 +93,7 @@ final class Replica {
         return isBusy(Task.CREATE) || isBusy(Task.JOIN) || isBusy(Task.DISCARD);
     }
 
-    void become(Identity next, List<ListedNode> nodes) {
+    void become(Standing next, List<ListedNode> nodes) {
         identity = next;
         roster = List.copyOf(nodes);
         node = NodeState.STOPPED;

@@ -8,7 +8,7 @@ import org.quorate.core.config.FormationPhase;
 
 /** A simulated data directory. */
 final class Directory {
-    Identity identity;
+    Standing identity;
     List<String> abandoned = List.of();
     Map<NodeId, InetSocketAddress> lastAddresses = Map.of();
     /** Null while the directory is empty, like the next two. */
@@ -19,17 +19,17 @@ final class Directory {
     SimulatedCluster.Data data;
 
     Directory(String key) {
-        identity = Identity.empty(key);
+        identity = Standing.empty(key);
     }
 
     void enter(SimulatedCluster next, SimulatedCluster.Config files, String key, NodeId id, FormationPhase phase) {
         cluster = next;
         config = files;
-        identity = new Identity(key, phase, next.id, id.value());
+        identity = new Standing(key, phase, next.id, id.value());
     }
 
     void empty(String key) {
-        identity = Identity.empty(key);
+        identity = Standing.empty(key);
         cluster = null;
         config = null;
         data = null;

@@ -106,7 +106,7 @@ class FormationEngineTest {
                 address(1, 5404),
                 address(1, 5405),
                 "/data"));
-        Identity identity = phase == EMPTY ? Identity.empty("k1") : new Identity("k1", phase, "c", 1);
+        Standing identity = phase == EMPTY ? Standing.empty("k1") : new Standing("k1", phase, "c", 1);
         step(new FormationInput.Start(identity, roster, List.of(), Map.of()));
     }
 

@@ -187,7 +187,7 @@ final class SimulatedReplica implements FormationEffect.Host {
 
     private void plantTimeout() {
         if (world.fault != PlantedFault.BOUND_GIVES_UP_BY_TIMEOUT) return;
-        Identity bound = directory.identity;
+        Standing bound = directory.identity;
         after(60 * SECOND, () -> {
             hasTimedOut = directory.identity.equals(bound);
             observe();
@@ -216,7 +216,7 @@ final class SimulatedReplica implements FormationEffect.Host {
 
     @Override
     public void publish(Presence next) {
-        Identity said = new Identity(next.key(), next.phase(), next.cluster(), next.nodeId());
+        Standing said = new Standing(next.key(), next.phase(), next.cluster(), next.nodeId());
         // A join or a discard may just have changed the disk.
         if (said.key().equals(directory.identity.key()) && !said.cluster().isEmpty())
             world.check(said.equals(directory.identity), "a phase is published before it is on the disk");

@@ -10,13 +10,13 @@ import org.quorate.core.config.FormationPhase;
  * @param cluster the fingerprint of its cluster's authority; empty if it has no cluster
  * @param nodeId its id in that cluster; 0 if it has none
  */
-public record Identity(String key, FormationPhase phase, String cluster, int nodeId) {
+public record Standing(String key, FormationPhase phase, String cluster, int nodeId) {
     /** Returns the identity of a replica without a cluster. */
-    public static Identity empty(String key) {
-        return new Identity(key, FormationPhase.EMPTY, "", 0);
+    public static Standing empty(String key) {
+        return new Standing(key, FormationPhase.EMPTY, "", 0);
     }
 
-    Identity in(FormationPhase next) {
-        return new Identity(key, next, cluster, nodeId);
+    Standing in(FormationPhase next) {
+        return new Standing(key, next, cluster, nodeId);
     }
 }
