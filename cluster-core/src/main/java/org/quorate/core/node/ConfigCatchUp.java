@@ -153,12 +153,14 @@ final class ConfigCatchUp {
     private boolean take(JoinMessage.Current current) throws IOException {
         byte[] key = current.key().copy();
         try {
-            boolean updated = files().renew(current.conf(), current.roster(), key);
+            ChangeFiles files = files();
+            boolean wasEdited = files.read().isEdited();
+            boolean updated = files.renew(current.conf(), current.roster(), key);
             if (updated)
                 LOG.info(
-                        "{}: updated to the cluster's current configuration; if corosync.conf was edited here, that"
-                                + " version is in the directory backup",
-                        dataDir);
+                        "{}: updated to the cluster's current configuration{}",
+                        dataDir,
+                        wasEdited ? "; the corosync.conf that was edited here is in the directory backup" : "");
             return updated;
         } finally {
             Arrays.fill(key, (byte) 0);
