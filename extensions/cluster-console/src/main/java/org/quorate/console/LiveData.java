@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
@@ -88,16 +89,17 @@ final class LiveData implements AutoCloseable {
     }
 
     boolean isReady() {
-        return node.get()
-                .handle((running, failure) ->
-                        failure == null && running.readiness().isReady())
-                .getNow(false);
+        return runsAnd(running -> running.readiness().isReady());
     }
 
     boolean isQuorate() {
-        return node.get()
-                .handle((running, failure) -> failure == null && running.isQuorate())
-                .getNow(false);
+        return runsAnd(ClusterManager::isQuorate);
+    }
+
+    /** Attaches nothing to a start, which may wait for ever. */
+    private boolean runsAnd(Predicate<ClusterManager> condition) {
+        CompletableFuture<ClusterManager> present = node.get();
+        return present.isDone() && !present.isCompletedExceptionally() && condition.test(present.join());
     }
 
     /** Asks the node for its status and waits for it. */

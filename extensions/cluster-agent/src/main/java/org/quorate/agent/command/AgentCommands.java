@@ -149,7 +149,7 @@ public final class AgentCommands {
 
     /** Runs {@code command}, if necessary when the node has started. */
     public void whenStarted(AdminRequest request, BiConsumer<ClusterManager, AdminRequest> command) {
-        then(node.get().copy().orTimeout(MAX_START_MILLIS, TimeUnit.MILLISECONDS), (started, failure) -> {
+        then(startedWithin(MAX_START_MILLIS, node.get()), (started, failure) -> {
             if (failure != null) {
                 if (isTimeout(failure))
                     request.fail(awaited.get().isEmpty() ? "the node is still starting; try again later" : starting());
@@ -266,20 +266,31 @@ public final class AgentCommands {
 
     /** Returns the readiness of the node, also while there is none. */
     private Readiness readiness() {
-        return node.get()
-                .handle((running, failure) -> failure == null
+        CompletableFuture<ClusterManager> present = node.get();
+        Readiness waiting = new Readiness(false, "Not ready: " + starting() + ".");
+        if (!present.isDone()) return waiting;
+        return present.handle((running, failure) -> failure == null
                         ? running.readiness()
                         : new Readiness(false, "Not ready: " + Failures.message(failure)))
-                .getNow(new Readiness(false, "Not ready: " + starting() + "."));
+                .getNow(waiting);
     }
 
     /** Waits for the start of the node and then for an event, and withdraws that request after the timeout. */
     private static <T> CompletableFuture<T> within(
             long millis, CompletableFuture<ClusterManager> node, Function<ClusterManager, CompletableFuture<T>> event) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        return node.copy()
-                .orTimeout(millis, TimeUnit.MILLISECONDS)
+        return startedWithin(millis, node)
                 .thenCompose(started -> event.apply(started).orTimeout(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+    }
+
+    /** Unlike a copy with a timeout, this leaves nothing attached to a start, which may wait for ever. */
+    private static CompletableFuture<ClusterManager> startedWithin(
+            long millis, CompletableFuture<ClusterManager> node) {
+        if (node.isDone()) return node.copy();
+        CompletableFuture<Void> timer = new CompletableFuture<Void>().orTimeout(millis, TimeUnit.MILLISECONDS);
+        return CompletableFuture.anyOf(node, timer)
+                .whenComplete((started, failure) -> timer.complete(null))
+                .thenApply(ClusterManager.class::cast);
     }
 
     /** Answers when the node is quorate, or after the timeout with the reason why it is not. */
