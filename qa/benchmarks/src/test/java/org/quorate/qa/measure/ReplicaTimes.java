@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.interop.Await;
-import org.quorate.qa.Project;
 import org.quorate.qa.pods.Manifest;
 import org.quorate.qa.pods.Replicas;
 
@@ -187,7 +186,7 @@ public final class ReplicaTimes {
 
     private static List<String> launcher(List<String> arguments) {
         List<String> command = new ArrayList<>(arguments);
-        command.add(0, Project.EXAMPLES.resolve("quorate").toString());
+        command.add(0, Side.LAUNCHER.toString());
         return command;
     }
 

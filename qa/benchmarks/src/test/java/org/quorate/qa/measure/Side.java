@@ -14,6 +14,7 @@ import org.quorate.agent.json.JsonFormatException;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.HostProcess;
+import org.quorate.qa.Project;
 
 /** One of the two that are compared: Corosync's daemon, and the agent as its launcher script starts it. */
 enum Side {
@@ -64,12 +65,10 @@ enum Side {
         }
     };
 
-    /**
-     * In the directory of this module, in which {@code examples/measure} starts these programs, or the one that QUORATE
-     * names.
-     */
-    private static final Path LAUNCHER = Path.of(
-                    Optional.ofNullable(System.getenv("QUORATE")).orElse("quorate"))
+    /** That of this checkout, or the one that QUORATE names. */
+    static final Path LAUNCHER = Optional.ofNullable(System.getenv("QUORATE"))
+            .map(Path::of)
+            .orElse(Project.EXAMPLES.resolve("quorate"))
             .toAbsolutePath();
 
     private static final DateTimeFormatter DAEMON_TIME =
