@@ -29,7 +29,6 @@ class LostVolumesOnPodsTest {
             replicas.start(all);
             replicas.awaitCluster(all);
             replicas.put(all[2], "limit", "500");
-            String store = replicas.storeId(all[2]);
 
             pods.split(all[2]);
             pods.hide(all[2]);
@@ -50,7 +49,7 @@ class LostVolumesOnPodsTest {
             run(replicas, all[2], "store", "continue");
             System.out.println("whole again after " + replicas.awaitCluster(all));
             for (String name : all) assertThat(replicas.get(name, "limit")).isEqualTo("500");
-            assertThat(replicas.storeId(all[0])).isEqualTo(store);
+            for (String name : all) assertThat(replicas.storeId(name)).isEqualTo(replicas.storeId(all[2]));
         }
     }
 
