@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /**
  * What each {@link Workload} was promised. Times are those of {@link System#nanoTime}, which on Linux is one clock for
  * all processes. A lease counts until its holder gives it back, or else for as long as it was promised, even if the
- * holder was killed before.
+ * holder was killed before. Only a new start of the same node ends it sooner, as that proves the former process gone.
  */
 final class History {
     /** {@code begin} is the time of the first attempt. */
@@ -33,6 +33,7 @@ final class History {
 
     /** Takes the lines of all pods, those of each in their order. */
     History(List<String> lines) {
+        Map<String, String> lastRuns = new HashMap<>();
         for (String line : lines) {
             String[] words = line.split(" ", -1);
             String run = words[1];
@@ -51,11 +52,16 @@ final class History {
                                     Long.parseLong(words[6])));
                 case "release" ->
                     leases.computeIfPresent(List.of(run, words[3], words[4]), (key, it) -> it.until(time));
-                case "close" -> leases.replaceAll((key, it) -> it.run.equals(run) ? it.until(time) : it);
+                case "close" -> end(run, time);
+                case "start" -> end(lastRuns.put(words[3], run), time);
                 case "lost" -> lost.add(line);
                 default -> throw new IllegalArgumentException(line);
             }
         }
+    }
+
+    private void end(String run, long time) {
+        leases.replaceAll((key, it) -> it.run.equals(run) ? it.until(time) : it);
     }
 
     Set<String> stores() {

@@ -31,6 +31,13 @@ class HistoryTest {
     }
 
     @Test
+    void onlyTheSameNodeEndsALeaseByStartingAgain() {
+        new History(List.of("start a 1 key", FIRST, "start b 49 key", SECOND)).checkLeases();
+        assertThatThrownBy(new History(List.of("start a 1 key", FIRST, "start b 49 other", SECOND))::checkLeases)
+                .hasMessageContaining("overlaps");
+    }
+
+    @Test
     void findsATokenThatDoesNotGrow() {
         assertThatThrownBy(new History(List.of("store a 1 id", FIRST, "held b 200 lock 1 200 300"))::checkLeases)
                 .hasMessageContaining("follows");

@@ -46,7 +46,7 @@ final class Workload {
         this.node = node;
     }
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
         System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
         System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "HH:mm:ss.SSS");
@@ -61,13 +61,17 @@ final class Workload {
             formation = formation.removeAfter(Duration.parse("PT" + Manifest.option(options, "--remove-after")));
         if (options.stream().anyMatch(each -> each.startsWith("--also-accept-file=")))
             formation = formation.alsoAcceptFile(Path.of(Manifest.option(options, "--also-accept-file")));
+        Path dataDir = Path.of(Manifest.option(options, "--data-dir"));
+        Path key = dataDir.resolve("node.key");
+        // The node frees its former locks before start() returns.
+        if (Files.exists(key)) append("start", NAME, Files.readString(key).hashCode());
         while (true) {
             ClusterManager node = ClusterManager.builder()
-                    .dataDir(Path.of(Manifest.option(options, "--data-dir")))
+                    .dataDir(dataDir)
                     .formation(formation)
                     .start();
             try {
-                new Workload(node).work();
+                new Workload(node).work(Files.readString(key).hashCode());
                 return;
             } catch (CompletionException ended) {
                 if (!(ended.getCause() instanceof ClusterException why)
@@ -78,8 +82,10 @@ final class Workload {
         }
     }
 
-    private void work() {
+    /** {@code key} tells whether an earlier run was the same node, with the same directory. */
+    private void work(int key) {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        record("start", key);
         repeat(this::write);
         repeat(() -> hold(SHARED, TURN));
         repeat(() -> hold(NAME, Duration.ofDays(1)));
@@ -183,7 +189,10 @@ final class Workload {
 
     /** A write that is acknowledged during the close counts, but a lease is not used any more. */
     private synchronized void record(String kind, Object... fields) {
-        if (isClosing && !kind.equals("write")) return;
+        if (!isClosing || kind.equals("write")) append(kind, run, fields);
+    }
+
+    private static void append(String kind, String run, Object... fields) {
         String line = Stream.concat(Stream.of(kind, run, System.nanoTime()), Stream.of(fields))
                 .map(String::valueOf)
                 .collect(Collectors.joining(" ", "", "\n"));
