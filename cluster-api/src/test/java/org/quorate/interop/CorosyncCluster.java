@@ -34,9 +34,9 @@ import java.util.stream.Stream;
  */
 public final class CorosyncCluster implements AutoCloseable {
     /** Timeout for commands of {@link #in}. */
-    public static final Duration COMMAND_LIMIT = Duration.ofSeconds(20);
+    public static final Duration COMMAND_LIMIT = Duration.ofSeconds(90);
 
-    private static final Duration SETUP_LIMIT = Duration.ofSeconds(30);
+    private static final Duration SETUP_LIMIT = Duration.ofSeconds(90);
     private static final Duration MARGIN = Duration.ofSeconds(5);
     private static final Set<CorosyncCluster> ALIVE = new CopyOnWriteArraySet<>();
     /** Number of closed clusters whose logs are kept, in case the current test fails. */

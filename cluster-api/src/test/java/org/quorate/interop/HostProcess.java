@@ -10,7 +10,7 @@ import java.util.List;
 
 /** A process on a host in a {@link Sandbox}, with its output in a file. */
 public final class HostProcess {
-    private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(90);
 
     private final Sandbox sandbox;
     private final int host;

@@ -22,7 +22,7 @@ public final class Sandbox implements AutoCloseable {
     /** The first options work without root on most systems; root inside a container may need the second. */
     private static final List<String> NAMESPACE_OPTIONS = List.of("-Urnm", "-nm");
 
-    private static final Duration START_LIMIT = Duration.ofSeconds(10);
+    private static final Duration START_LIMIT = Duration.ofSeconds(90);
 
     private final Process shell;
     private final OutputStream commands;

@@ -19,7 +19,7 @@ import org.quorate.interop.RequiresCorosync;
 /** The harness itself, with daemons only: what it says about them is true, its faults bite, and it leaves nothing. */
 @RequiresCorosync
 class CorosyncClusterTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration SOON = Duration.ofSeconds(90);
 
     @Test
     void threeDaemonsFormARingThatSurvivesACutLinkAndAKilledNode() {

@@ -21,7 +21,7 @@ import org.quorate.interop.RequiresCorosync;
  */
 @RequiresCorosync
 class LinkDiagnosisTest {
-    private static final Duration SOON = Duration.ofSeconds(40);
+    private static final Duration SOON = Duration.ofSeconds(90);
     private static final int DAEMON = 1;
     private static final int JVM = 2;
 

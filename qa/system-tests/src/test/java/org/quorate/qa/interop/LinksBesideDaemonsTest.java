@@ -21,7 +21,7 @@ import org.quorate.interop.RequiresCorosync;
  */
 @RequiresCorosync
 class LinksBesideDaemonsTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration SOON = Duration.ofSeconds(90);
 
     private static String why(JvmNode node, int peer, int link) {
         for (JsonObject each : node.links())

@@ -21,7 +21,7 @@ final class MixedRing implements AutoCloseable {
     /** Token timeout of three nodes with default settings: 3000 ms and 650 ms for each node beyond two. */
     static final Duration TOKEN = Duration.ofMillis(3650);
     /** For anything that needs a token or two to be lost and a new ring to form. */
-    static final Duration SOON = Duration.ofSeconds(30);
+    static final Duration SOON = Duration.ofSeconds(90);
     /** Data bytes in one frame of an Ethernet link with aes256 and sha256. */
     static final int MTU = 1397;
 

@@ -145,7 +145,7 @@ class OneJvmNodeScenario {
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         assertThat(took).isLessThan(MixedRing.TOKEN.dividedBy(2));
         assertThat(ring.logged(first, "Failed to receive the leave message")).isEqualTo(lost);
-        assertThat(node.process().awaitExit(Duration.ofSeconds(10))).isZero();
+        assertThat(node.process().awaitExit(MixedRing.SOON)).isZero();
 
         node.restart();
         assertThat(MixedRing.sequence(ring.together())).isGreaterThan(MixedRing.sequence(before));

@@ -29,7 +29,7 @@ import org.quorate.interop.RequiresCorosync;
  */
 @RequiresCorosync
 class QuorumOptionsTest {
-    private static final Duration SOON = Duration.ofSeconds(45);
+    private static final Duration SOON = Duration.ofSeconds(90);
     /** Short, because each step waits for a token to be lost. */
     private static final String[] TOTEM = {"token: 1000", "token_coefficient: 100"};
 

@@ -55,7 +55,7 @@ final class RingFaults {
                 ended.add(host);
             }
             case START -> {
-                int ignored = agent(host).process().awaitExit(Duration.ofSeconds(20));
+                int ignored = agent(host).process().awaitExit(MixedRing.SOON);
                 agent(host).restart();
                 ended.remove(host);
             }

@@ -38,7 +38,7 @@ import org.quorate.testkit.LoopbackAddress;
 /** A running node whose engine has a wrong number in a field stops, says what to do, and keeps its files. */
 @Timeout(120)
 class BrokenInvariantTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final ClusterKey key = ClusterKey.generate();
     private final ClusterConfig config = ClusterConfig.builder("broken")

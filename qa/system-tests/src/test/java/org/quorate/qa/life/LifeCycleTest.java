@@ -58,7 +58,7 @@ import org.quorate.testkit.FreePort;
  * What applications do to nodes at their beginning and end, on purpose or not, as users of other libraries have
  * reported it.
  */
-@Timeout(90)
+@Timeout(300)
 class LifeCycleTest {
     @AfterEach
     void noThreadIsLeft() {

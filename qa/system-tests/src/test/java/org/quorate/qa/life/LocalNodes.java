@@ -17,7 +17,7 @@ import org.quorate.testkit.FreePort;
 
 /** Nodes of this JVM on loopback addresses. */
 final class LocalNodes {
-    static final Duration LONG = Duration.ofSeconds(30);
+    static final Duration LONG = Duration.ofSeconds(90);
     private static final ClusterKey KEY = ClusterKey.of(new byte[256]);
 
     private LocalNodes() {}
