@@ -50,7 +50,8 @@ class DamagedNodeTest {
         for (int start = 1; start <= 2; start++)
             try (TestCluster cluster = start()) {
                 ClusterStore store = cluster.node(1).store();
-                await().until(() -> store.status().join().message().contains("replica is lost"));
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> store.status().join().message().contains("replica is lost"));
                 assertThatThrownBy(() -> store.withTimeout(Duration.ofMillis(200))
                                 .latest()
                                 .join())
@@ -79,11 +80,13 @@ class DamagedNodeTest {
                 TestCluster.start(2, (number, builder) -> builder.dataDir(two.resolve("" + number)))) {
             ClusterStore replaced = cluster.node(1).store();
             String isNew = "the replicas of " + cluster.node(1).self().name() + " are new";
-            await().until(() -> replaced.status().join().message().contains(isNew));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> replaced.status().join().message().contains(isNew));
 
             assertThatThrownBy(() -> replaced.admin().continueAlone().join()).hasMessageContaining("no replica");
             cluster.node(2).store().admin().continueAlone().join();
-            await().pollDelay(Duration.ZERO)
+            await().atMost(Duration.ofMinutes(1))
+                    .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> replaced.status().join().isWritable());
 

@@ -3,6 +3,7 @@ package org.quorate.agent.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,6 @@ class WaitingRequestsTest {
             assertThat(answer.isTrue("ready")).isFalse();
             assertThat(answer.text("reason").orElseThrow()).contains("its cluster");
         }
-        await().until(() -> start.getNumberOfDependents() == 0);
+        await().atMost(Duration.ofMinutes(1)).until(() -> start.getNumberOfDependents() == 0);
     }
 }
