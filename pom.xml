@@ -67,8 +67,8 @@
     <!-- JUnit tags left out of this run; "long" tests (soaks, many seeds) are asked for with -Dtests.exclude= -->
     <tests.exclude>long</tests.exclude>
     <tests.argLine/>
-    <!-- test classes that run at once -->
-    <tests.forks>3</tests.forks>
+    <!-- test classes that run at once; many of them wait for timeouts -->
+    <tests.forks>5</tests.forks>
     <lint.args>-Xlint:all,-processing,-serial</lint.args>
     <!-- one compiler argument; the launcher's first build, which is for users, replaces it by one that does nothing -->
     <checks.arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</checks.arg>
@@ -355,8 +355,6 @@
         <tests.checks.arg>-XDquick</tests.checks.arg>
         <spotless.check.skip>true</spotless.check.skip>
         <tests.exclude>long,slow</tests.exclude>
-        <!-- many of these tests wait for timeouts -->
-        <tests.forks>6</tests.forks>
         <maven.source.skip>true</maven.source.skip>
       </properties>
     </profile>
