@@ -69,8 +69,7 @@ final class AddressWait {
                 .flatMap(name -> Placeholder.resolve(host, name).stream())
                 .toList();
         if (addresses.isEmpty()) return !hasNetwork();
-        return addresses.stream()
-                .noneMatch(each -> canBind(each) || host.addresses().contains(each));
+        return addresses.stream().noneMatch(each -> host.addresses().contains(each) || canBind(each));
     }
 
     private boolean hasNetwork() {
