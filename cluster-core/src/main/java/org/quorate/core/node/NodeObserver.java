@@ -26,7 +26,7 @@ final class NodeObserver implements AutoCloseable {
     private static final long FIRST_MILLIS = 10;
 
     private static final long LONGEST_MILLIS = 1000;
-    private static final long WHEN_READY_MILLIS = 10_000;
+    private static final long WHEN_READY_MILLIS = 30_000;
 
     private final ReplicaNode node;
     private final Consumer<FormationInput> engine;

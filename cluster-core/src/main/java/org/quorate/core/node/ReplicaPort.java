@@ -73,8 +73,8 @@ final class ReplicaPort implements Replica, AutoCloseable {
     }
 
     /** Asks the seeds and these addresses. Blocks. */
-    Round round(List<InetSocketAddress> further) {
-        return inquirer.round(further, answer -> {
+    Round round(List<InetSocketAddress> further, List<Answer.Present> known) {
+        return inquirer.round(further, known, answer -> {
             if (answer instanceof Answer.Present present) meet(present.presence());
             engine.accept(new FormationInput.Answered(answer));
         });

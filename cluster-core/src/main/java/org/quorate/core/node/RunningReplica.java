@@ -174,9 +174,9 @@ final class RunningReplica implements FormationEffect.Host {
     }
 
     @Override
-    public void ask(List<InetSocketAddress> further) {
+    public void ask(List<InetSocketAddress> further, List<Answer.Present> known) {
         loop.begin(
-                () -> new FormationInput.RoundEnded(port.round(further)),
+                () -> new FormationInput.RoundEnded(port.round(further, known)),
                 failed -> new FormationInput.RoundEnded(new Round(List.of(), List.of(), 1)));
     }
 

@@ -1,10 +1,14 @@
 package org.quorate.core.formation.engine;
 
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.quorate.NodeId;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.wire.Presence;
 
 /**
@@ -61,6 +65,30 @@ final class AddressBook {
         }
         if (isLastChanged) replica.emit(new FormationEffect.WriteLastAddresses(new TreeMap<>(last)));
         isLastChanged = false;
+    }
+
+    /** Returns what the members of a ready node's view would answer: the ring shows that they are where they were. */
+    List<Answer.Present> settled() {
+        List<Answer.Present> settled = new ArrayList<>();
+        for (ListedNode listed : replica.roster) {
+            Presence peer = replica.isSelf(listed) || !replica.sees(listed) ? null : peers.of(listed);
+            if (peer != null && peer.link().equals(links.get(listed.id())))
+                settled.add(new Answer.Present(
+                        peer.join(),
+                        new Presence(
+                                peer.name(),
+                                peer.key(),
+                                peer.size(),
+                                FormationPhase.FORMED,
+                                peer.cluster(),
+                                peer.nodeId(),
+                                true,
+                                peer.join(),
+                                peer.link(),
+                                List.of(),
+                                peer.abandoned())));
+        }
+        return settled;
     }
 
     private boolean mayMove(NodeId node, InetSocketAddress link) {

@@ -24,11 +24,16 @@ public sealed interface FormationEffect {
         }
     }
 
-    /** Asks the seeds and these addresses once. The host steps {@link FormationInput.RoundEnded}, whatever happens. */
-    record Ask(List<InetSocketAddress> further) implements FormationEffect {
+    /**
+     * Asks the seeds and the {@code further} addresses once. The host steps {@link FormationInput.RoundEnded}, whatever
+     * happens.
+     *
+     * @param known answers that the round takes as they are, without a connection
+     */
+    record Ask(List<InetSocketAddress> further, List<Answer.Present> known) implements FormationEffect {
         @Override
         public void applyTo(Host host) {
-            host.ask(further);
+            host.ask(further, known);
         }
     }
 
@@ -186,7 +191,7 @@ public sealed interface FormationEffect {
     interface Host {
         void publish(Presence presence);
 
-        void ask(List<InetSocketAddress> further);
+        void ask(List<InetSocketAddress> further, List<Answer.Present> known);
 
         void setAddress(NodeId node, InetSocketAddress link);
 

@@ -62,7 +62,7 @@ public final class FormationEngine implements Engine<FormationInput, FormationEf
         replica = new Replica(settings);
         peers = new Peers(replica);
         addresses = new AddressBook(replica, peers);
-        rounds = new Rounds(replica, () -> peers.toAsk(addresses.lastAddresses()));
+        rounds = new Rounds(replica, () -> peers.toAsk(addresses.lastAddresses()), addresses::settled);
         reports = new Reports(replica);
         founding = new Founding(replica, rounds);
         startup = new Startup(replica, peers, rounds);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.quorate.core.config.FormationPhase;
+import org.quorate.core.join.inquiry.Answer;
 
 /** Decides when the replica asks the others. One round is under way at a time. */
 final class Rounds {
@@ -17,6 +18,7 @@ final class Rounds {
 
     private final Replica replica;
     private final Supplier<Set<InetSocketAddress>> addresses;
+    private final Supplier<List<Answer.Present>> settled;
     private Set<InetSocketAddress> asked = Set.of();
     private long dueAt;
     private long begunAt;
@@ -29,7 +31,8 @@ final class Rounds {
 
     private boolean hasNews;
 
-    Rounds(Replica replica, Supplier<Set<InetSocketAddress>> addresses) {
+    Rounds(Replica replica, Supplier<Set<InetSocketAddress>> addresses, Supplier<List<Answer.Present>> settled) {
+        this.settled = settled;
         this.replica = replica;
         this.addresses = addresses;
     }
@@ -60,7 +63,8 @@ final class Rounds {
         begunAt = replica.now();
         dueAt = Long.MAX_VALUE;
         asked = addresses.get();
-        replica.emit(new FormationEffect.Ask(List.copyOf(asked)));
+        // the handshakes of a round would be a third of what an idle node does
+        replica.emit(new FormationEffect.Ask(List.copyOf(asked), pace().equals(AT_REST) ? settled.get() : List.of()));
     }
 
     private Duration pace() {

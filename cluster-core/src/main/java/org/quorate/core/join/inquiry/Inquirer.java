@@ -130,9 +130,14 @@ public final class Inquirer implements AutoCloseable {
      * @throws CancellationException after {@link #close}, or if the thread is interrupted
      */
     public Round round(Collection<InetSocketAddress> further, Consumer<Answer> listener) {
+        return round(further, List.of(), listener);
+    }
+
+    /** Like {@link #round(Collection, Consumer)}, but takes the {@code given} answers instead of asking their addresses. */
+    public Round round(Collection<InetSocketAddress> further, List<Answer.Present> given, Consumer<Answer> listener) {
         try {
             for (Runnable event = events.poll(); event != null; event = events.poll()) event.run();
-            return new Asking(listener).run(further);
+            return new Asking(given, listener).run(further);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted during a round");
@@ -147,6 +152,7 @@ public final class Inquirer implements AutoCloseable {
     /** One round. */
     private final class Asking {
         private final Consumer<Answer> listener;
+        private final Map<InetSocketAddress, Answer> given = new HashMap<>();
         private final long number = ++rounds;
         private final Presence own = replica.presence();
         private final Set<InetSocketAddress> known = new LinkedHashSet<>();
@@ -156,7 +162,8 @@ public final class Inquirer implements AutoCloseable {
         private final List<Round.Seed> resolved = new ArrayList<>();
         private final List<Answer> answers = new ArrayList<>();
 
-        Asking(Consumer<Answer> listener) {
+        Asking(List<Answer.Present> given, Consumer<Answer> listener) {
+            given.forEach(each -> this.given.put(each.address(), each));
             this.listener = listener;
         }
 
@@ -221,8 +228,10 @@ public final class Inquirer implements AutoCloseable {
         }
 
         private void ask(InetSocketAddress address) {
-            if (address.equals(own.join())) {
-                report(new Answer.Present(address, replica.presence()));
+            Answer ready =
+                    address.equals(own.join()) ? new Answer.Present(address, replica.presence()) : given.get(address);
+            if (ready != null) {
+                report(ready);
                 return;
             }
             Inquiry inquiry = new Inquiry(address, secret, replica, random, timeout);

@@ -317,6 +317,26 @@ class FormationEngineTest {
     }
 
     @Test
+    void aRoundAtRestConnectsToNoMemberButOneWithAMissingNodeDoes() {
+        run(false, FORMED, THREE);
+        Round both = round(answer(presence(2, FORMED, "c", 2)), answer(presence(3, FORMED, "c", 3)));
+        observe(ids(1, 2, 3), true, true);
+        repeat(2, both);
+        effects.clear();
+
+        pass(31 * SECOND);
+        assertThat(all(FormationEffect.Ask.class).get(0).known())
+                .extracting(Answer::address)
+                .containsExactly(address(2, 5404), address(3, 5404));
+
+        end(both);
+        effects.clear();
+        observe(ids(1, 2), true, true);
+        pass(6 * SECOND);
+        assertThat(all(FormationEffect.Ask.class).get(0).known()).isEmpty();
+    }
+
+    @Test
     void aNodeMeetsTheMembersAndFetchesBeforeItStarts() {
         start(3, false, FORMED, THREE);
         step(new FormationInput.Answered(answer(presence(2, FORMED, "c", 2))));

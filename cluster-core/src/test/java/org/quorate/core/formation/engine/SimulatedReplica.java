@@ -238,7 +238,7 @@ final class SimulatedReplica implements FormationEffect.Host {
     }
 
     @Override
-    public void ask(List<InetSocketAddress> further) {
+    public void ask(List<InetSocketAddress> further, List<Answer.Present> known) {
         world.check(!isAsking, "two rounds are under way");
         world.check(world.now() - askedAt >= Rounds.LEAST_GAP.toNanos(), "rounds follow each other too fast");
         isAsking = true;
@@ -255,7 +255,17 @@ final class SimulatedReplica implements FormationEffect.Host {
             step(new FormationInput.RoundEnded(planted(lastRound)));
         };
         if (all.isEmpty()) after(MS, end);
-        for (InetSocketAddress address : all) inquire(address, answers, end);
+        for (InetSocketAddress address : all)
+            known.stream()
+                    .filter(each -> each.address().equals(address))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            answer -> after(MS, () -> {
+                                answers.add(answer);
+                                step(new FormationInput.Answered(answer));
+                                end.run();
+                            }),
+                            () -> inquire(address, answers, end));
     }
 
     private Round planted(Round round) {
