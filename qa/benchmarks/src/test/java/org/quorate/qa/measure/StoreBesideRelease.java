@@ -38,8 +38,8 @@ public final class StoreBesideRelease {
         }
         Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "store-");
         try {
-            var release = load(theirs, directory.resolve("release"));
-            var present = load(List.of(), directory.resolve("present"));
+            var release = load(theirs, Files.createDirectory(directory.resolve("release")));
+            var present = load(List.of(), Files.createDirectory(directory.resolve("present")));
             Results results = new Results();
             for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
                 if (round == 0) results.clear();
