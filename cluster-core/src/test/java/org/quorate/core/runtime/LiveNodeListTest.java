@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorate.ClusterConfig;
@@ -28,6 +29,7 @@ import org.quorate.testkit.FreePort;
 
 /** Whole nodes on loopback sockets whose node list is changed by reloads while messages flow. */
 @Timeout(180)
+@Tag("slow")
 class LiveNodeListTest {
     private static final Duration PING = Duration.ofMillis(50);
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);

@@ -23,6 +23,7 @@ import org.quorate.sim.SimulationFailure;
  * Whole clusters keep their promises whatever goes wrong, and come together when it is over. {@code -Dsim.seeds=N} sets the number of
  * seeds, {@code -Dsim.first=S} the first of them, {@code -Dsim.seed=S} runs one alone, {@code -Dsim.nodes=N} sets the number of nodes.
  */
+@Tag("slow")
 class ClusterSimulationTest {
     private static final int SEEDS = 200;
     private static final int MANY_SEEDS = 2000;

@@ -18,6 +18,7 @@ import org.quorate.sim.SimulationFailure;
  * The store on whole nodes keeps its promises under faults of all kinds. {@code -Dsim.seeds=N} sets the number of
  * seeds, {@code -Dsim.first=S} the first of them.
  */
+@Tag("slow")
 class StoreSimulationTest {
     private static final int SEEDS = 20;
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.quorate.testing.TestCluster;
 
 /** What one of two nodes may do while the other one is away. The same table is in docs/store.md. */
 @Timeout(120)
+@Tag("slow")
 class TwoNodesTest {
     /** How long to try what must not be possible. */
     private static final Duration PATIENCE = Duration.ofMillis(300);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterManager;
@@ -17,6 +18,7 @@ import org.quorate.agent.json.JsonObject;
 import org.quorate.testing.TestCluster;
 
 /** What an agent reports while its store is read-only, even though it has quorum. */
+@Tag("slow")
 class ReadOnlyReportsTest {
     private static JsonObject ask(ClusterManager node, String command, JsonObject fields) {
         return AgentCommands.of(node)

@@ -22,6 +22,7 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.quorate.agent.json.JsonObject;
 
 /** The commands of a node's life, through an agent that has no cluster at first. */
 @Timeout(180)
+@Tag("slow")
 class CommandsThroughAgentTest {
     @TempDir
     private Path temp;
