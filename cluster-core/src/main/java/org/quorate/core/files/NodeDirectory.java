@@ -39,6 +39,9 @@ public final class NodeDirectory {
     /** Keys of the totem section that are secret, or useless on other hosts. */
     private static final Set<String> NOT_SHARED = Set.of("key", "keyfile");
 
+    /** Digests of the last certificates and keys that matched. A start checks them twice, and signatures are slow. */
+    private static volatile String lastMatching = "";
+
     private final Path directory;
 
     private NodeDirectory(Path directory) {
@@ -119,6 +122,11 @@ public final class NodeDirectory {
             throw unusable("lacks " + String.join(" and ", missing) + remedy(missing.get(missing.size() - 1)));
         X509Certificate authority = certificate(NodeFiles.CA_CERTIFICATE);
         X509Certificate own = certificate(NodeFiles.NODE_CERTIFICATE);
+        String present = Fingerprint.of(authority)
+                + Fingerprint.of(own)
+                + digest(key(NodeFiles.NODE_KEY))
+                + authorityKey().map(NodeDirectory::digest).orElse("");
+        if (present.equals(lastMatching)) return;
         if (!belong(own.getPublicKey(), key(NodeFiles.NODE_KEY)))
             throw unusable("has a " + NodeFiles.NODE_CERTIFICATE + " that does not match the key " + NodeFiles.NODE_KEY
                     + remedy(NodeFiles.NODE_CERTIFICATE));
@@ -129,6 +137,16 @@ public final class NodeDirectory {
             if (!belong(authority.getPublicKey(), key(NodeFiles.CA_KEY)))
                 throw unusable("has a " + NodeFiles.CA_CERTIFICATE + " that does not match the key " + NodeFiles.CA_KEY
                         + remedy(NodeFiles.CA_CERTIFICATE));
+        }
+        lastMatching = present;
+    }
+
+    private static String digest(PrivateKey key) {
+        byte[] encoded = key.getEncoded();
+        try {
+            return Digests.of(encoded);
+        } finally {
+            Arrays.fill(encoded, (byte) 0);
         }
     }
 
