@@ -26,6 +26,7 @@
     <module>extensions/cluster-agent</module>
     <module>extensions/cluster-console</module>
     <module>extensions/cluster-cli</module>
+    <module>extensions/quorate-spring-boot-starter</module>
     <module>examples</module>
     <module>qa/system-tests</module>
   </modules>
@@ -50,6 +51,9 @@
     <picocli.version>4.7.7</picocli.version>
     <diffutils.version>4.18</diffutils.version>
     <lit-html.version>3.3.2</lit-html.version>
+    <spring-boot3.version>3.5.16</spring-boot3.version>
+    <spring-boot4.version>4.2.0</spring-boot4.version>
+    <shedlock.version>6.10.0</shedlock.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.6.3</axe.version>
     <junit.version>6.1.3</junit.version>
@@ -129,6 +133,11 @@
       <dependency>
         <groupId>org.quorate</groupId>
         <artifactId>cluster-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>quorate-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>
