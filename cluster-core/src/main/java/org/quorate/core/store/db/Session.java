@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import org.quorate.ClusterException;
@@ -66,9 +67,11 @@ final class Session implements AutoCloseable {
      * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if pmxcfs or a newer release has written the file
      */
     static Opened open(Path file, Tree known) throws IOException, DamagedFileException {
-        SQLiteConfig config = new SQLiteConfig();
+        // Otherwise the driver runs a query after each row. Drivers before 3.46 have no setter, and ignore this.
+        Properties properties = new Properties();
+        properties.setProperty("jdbc.get_generated_keys", "false");
+        SQLiteConfig config = new SQLiteConfig(properties);
         config.setBusyTimeout(LOCK_TIMEOUT_MILLIS);
-        config.setGetGeneratedKeys(false); // the driver would run a query after each row
         try {
             Connection connection = Sqlite.open(file, config);
             boolean done = false;
