@@ -2,17 +2,21 @@ package org.quorate.knet.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.InternetProtocolFamily;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.SegmentedDatagramPacket;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +52,20 @@ final class EpollSockets implements Sockets {
     }
 
     @Override
-    public IoHandlerFactory handlerFactory() {
-        return EpollIoHandler.newFactory();
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other way
+    public EventLoop newLoop(ThreadFactory threads) {
+        try {
+            return new SingleThreadIoEventLoop(null, threads, EpollIoHandler.newFactory());
+        } catch (NoClassDefFoundError netty41) {
+            EventLoopGroup group = new EpollEventLoopGroup(1, threads); // the next() of the class differs in 4.2
+            return group.next();
+        }
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other way
     public DatagramChannel newChannel(boolean ipv6) {
-        return new EpollDatagramChannel(ipv6 ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET);
+        return new EpollDatagramChannel(ipv6 ? InternetProtocolFamily.IPv6 : InternetProtocolFamily.IPv4);
     }
 
     @Override
@@ -62,7 +73,7 @@ final class EpollSockets implements Sockets {
         return channel.config().setOption(ipv6 ? IPV6_MTU_DISCOVER : IP_MTU_DISCOVER, PMTUDISC_PROBE);
     }
 
-    /** Joins datagrams or reads them in batches. Netty 4.2 cannot do both, and joining saves much more. */
+    /** Joins datagrams or reads them in batches. Netty cannot do both, and joining saves much more. */
     @Override
     public int readInBatches(DatagramChannel channel, int datagramBytes) {
         if (joinsSegments(channel)) return MAX_JOINED_BYTES;

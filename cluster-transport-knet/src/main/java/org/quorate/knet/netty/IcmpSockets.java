@@ -6,7 +6,6 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.util.ReferenceCountUtil;
@@ -135,7 +134,7 @@ final class IcmpSockets {
             Bootstrap bootstrap = new Bootstrap()
                     .group(loop)
                     .channelFactory(() -> channel)
-                    .option(ChannelOption.RECVBUF_ALLOCATOR, buffers)
+                    .option(Sockets.READ_BUFFERS, buffers)
                     .handler(this);
             ChannelFuture registered = bootstrap.register();
             boolean connected = registered.isSuccess()

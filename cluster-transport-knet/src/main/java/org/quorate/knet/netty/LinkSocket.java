@@ -105,7 +105,7 @@ final class LinkSocket extends ChannelInboundHandlerAdapter {
                 .group(loop)
                 .channelFactory(() -> channel)
                 .option(ChannelOption.ALLOCATOR, SocketBuffers.UNPOOLED)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, buffers)
+                .option(Sockets.READ_BUFFERS, buffers)
                 .option(ChannelOption.AUTO_READ, false)
                 .option(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,

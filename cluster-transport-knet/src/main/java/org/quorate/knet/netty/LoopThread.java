@@ -1,14 +1,11 @@
 package org.quorate.knet.netty;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.quorate.ClusterException;
-import org.quorate.ClusterException.Code;
 
 /** One daemon thread that serves sockets. */
 final class LoopThread {
@@ -23,16 +20,7 @@ final class LoopThread {
             thread.setDaemon(true);
             return thread;
         };
-        try {
-            // A group of loops would report its end on Netty's global thread, which is no daemon and outlives close.
-            loop = new SingleThreadIoEventLoop(null, threads, kind.handlerFactory());
-        } catch (NoClassDefFoundError e) {
-            throw new ClusterException(
-                    Code.PROVIDER_MISSING,
-                    "the transport knet needs Netty 4.2, but the class path has an older version; if your Maven project"
-                            + " inherits from Spring Boot 3, set its property netty.version to 4.2.18.Final",
-                    e);
-        }
+        loop = kind.newLoop(threads);
     }
 
     EventLoop loop() {

@@ -1,15 +1,19 @@
 package org.quorate.knet.netty;
 
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramChannel;
-import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.InternetProtocolFamily;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
+import java.util.concurrent.ThreadFactory;
 
 /** Sockets of the JDK, for all platforms. */
 final class NioSockets implements Sockets {
@@ -19,13 +23,20 @@ final class NioSockets implements Sockets {
     }
 
     @Override
-    public IoHandlerFactory handlerFactory() {
-        return NioIoHandler.newFactory();
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other way
+    public EventLoop newLoop(ThreadFactory threads) {
+        try {
+            return new SingleThreadIoEventLoop(null, threads, NioIoHandler.newFactory());
+        } catch (NoClassDefFoundError netty41) {
+            EventLoopGroup group = new NioEventLoopGroup(1, threads); // the next() of the class differs in 4.2
+            return group.next();
+        }
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other way
     public DatagramChannel newChannel(boolean ipv6) {
-        return new NioDatagramChannel(ipv6 ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET);
+        return new NioDatagramChannel(ipv6 ? InternetProtocolFamily.IPv6 : InternetProtocolFamily.IPv4);
     }
 
     /** The option exists since Java 19, in an optional module, so it is found by name. */

@@ -1,18 +1,28 @@
 package org.quorate.knet.netty;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
+import java.util.concurrent.ThreadFactory;
 
 /** One implementation of UDP sockets in Netty. */
 interface Sockets {
+    /** The option for the buffers that a socket reads into. */
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other name for it
+    ChannelOption<RecvByteBufAllocator> READ_BUFFERS = ChannelOption.RCVBUF_ALLOCATOR;
+
     /** Returns the name for the log. */
     String name();
 
-    /** Returns the factory of event loops for these sockets. */
-    IoHandlerFactory handlerFactory();
+    /**
+     * Creates an event loop for these sockets. On Netty 4.2 it belongs to no group, because a group reports its end on
+     * Netty's global thread, which is no daemon and outlives the loop by a second. Netty 4.1 has only groups.
+     */
+    EventLoop newLoop(ThreadFactory threads);
 
     /** Creates an unregistered socket. */
     DatagramChannel newChannel(boolean ipv6);

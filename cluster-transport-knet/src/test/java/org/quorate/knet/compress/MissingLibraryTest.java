@@ -1,7 +1,6 @@
 package org.quorate.knet.compress;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
@@ -45,18 +44,9 @@ class MissingLibraryTest {
         in(new Bare(LIBRARIES, name -> new NoClassDefFoundError("Could not initialize class " + name)), Broken.class);
     }
 
-    @Test
-    void aNodeWithAnOldNettyDoesNotOpen() throws Exception {
-        inAWorldWithout(List.of("io.netty.channel.SingleThreadIoEventLoop"), OldNetty.class);
-    }
-
     private static void inAWorldWithoutLibraries(Class<? extends Runnable> what) throws Exception {
-        inAWorldWithout(LIBRARIES, what);
-    }
-
-    private static void inAWorldWithout(List<String> missing, Class<? extends Runnable> what) throws Exception {
         in(
-                new Bare(missing, name -> {
+                new Bare(LIBRARIES, name -> {
                     throw new ClassNotFoundException(name);
                 }),
                 what);
@@ -143,17 +133,6 @@ class MissingLibraryTest {
                     .localAddresses(local)
                     .compression(compression)
                     .build();
-        }
-    }
-
-    /** Opens a node. */
-    static final class OldNetty implements Runnable {
-        @Override
-        public void run() {
-            TransportSettings settings = Sending.settings(CompressionConfig.OFF);
-            assertThatThrownBy(() -> new KnetTransport().open(settings, new Deaf()))
-                    .hasMessageStartingWith(
-                            "the transport knet needs Netty 4.2, but the class path has an older version");
         }
     }
 

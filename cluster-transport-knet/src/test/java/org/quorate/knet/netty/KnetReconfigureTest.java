@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.ChannelException;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.socket.DatagramChannel;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -370,8 +370,8 @@ class KnetReconfigureTest {
         }
 
         @Override
-        public IoHandlerFactory handlerFactory() {
-            return real.handlerFactory();
+        public io.netty.channel.EventLoop newLoop(ThreadFactory threads) {
+            return real.newLoop(threads);
         }
 
         @Override

@@ -7,8 +7,10 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -20,6 +22,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ArbiterStatus;
@@ -40,9 +43,10 @@ final class ListeningServer implements Server {
     /** Unread replies, in the kernel and again in this process, at which a client is dropped. */
     private static final int BACKLOG_BYTES = 2 * Message.MAX_BYTES;
 
-    /** A single loop: a group would report its end on Netty's global thread, which is no daemon and outlives close. */
-    private final EventLoopGroup group = new SingleThreadIoEventLoop(
-            null, new DefaultThreadFactory("quorate-arbiter", true), NioIoHandler.newFactory());
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other name for it
+    private static final ChannelOption<RecvByteBufAllocator> READ_BUFFERS = ChannelOption.RCVBUF_ALLOCATOR;
+
+    private final EventLoopGroup group = newLoop(new DefaultThreadFactory("quorate-arbiter", true));
 
     private final @Nullable ServerTls tls;
     private final ArbiterLoop arbiter;
@@ -60,9 +64,7 @@ final class ListeningServer implements Server {
                 .group(group)
                 .channel(NioServerSocketChannel.class)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
+                .childOption(READ_BUFFERS, new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
                 .childOption(ChannelOption.SO_SNDBUF, BACKLOG_BYTES)
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(BACKLOG_BYTES, BACKLOG_BYTES))
@@ -81,6 +83,19 @@ final class ListeningServer implements Server {
         }
         address = new InetSocketAddress(
                 wanted.getAddress(), ((InetSocketAddress) bound.channel().localAddress()).getPort());
+    }
+
+    /**
+     * Creates a loop without a group, because a group reports its end on Netty's global thread, which is no daemon and
+     * outlives {@link #close} by a second. Netty 4.1 has only groups.
+     */
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other way
+    private static EventLoopGroup newLoop(ThreadFactory threads) {
+        try {
+            return new SingleThreadIoEventLoop(null, threads, NioIoHandler.newFactory());
+        } catch (NoClassDefFoundError netty41) {
+            return new NioEventLoopGroup(1, threads);
+        }
     }
 
     @Override
