@@ -1,0 +1,48 @@
+package org.quorate.spring.integration;
+
+import java.util.List;
+import org.quorate.ClusterManager;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Provides a {@link QuorateLockRegistry}, and a {@link QuorateLeaderInitiator} for {@code quorate.leader.roles}, if
+ * Spring Integration is present. Each gives way to a bean of the application.
+ */
+@AutoConfiguration(afterName = "org.quorate.spring.QuorateAutoConfiguration")
+@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnBean(ClusterManager.class)
+@ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)
+public final class QuorateIntegrationAutoConfiguration {
+    private static final String ROLES = "quorate.leader.roles";
+
+    QuorateIntegrationAutoConfiguration() {}
+
+    @Bean
+    @ConditionalOnMissingBean(LockRegistry.class)
+    QuorateLockRegistry quorateLockRegistry(ClusterManager node) {
+        return new QuorateLockRegistry(node);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    QuorateLeaderInitiator quorateLeaderInitiator(ClusterManager node, Environment environment) {
+        List<String> roles = Binder.get(environment)
+                .bind(ROLES, Bindable.listOf(String.class))
+                .orElse(List.of());
+        try {
+            return new QuorateLeaderInitiator(node, roles);
+        } catch (IllegalArgumentException invalid) {
+            throw new InvalidConfigurationPropertyValueException(ROLES, roles, invalid.getMessage());
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package org.quorate.spring.integration;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import org.quorate.LeaderElection;
+import org.quorate.Lease;
+import org.springframework.context.ApplicationContext;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
+
+/** Campaigns for one role until it is closed, and publishes the start and the end of each term. Thread-safe. */
+final class RoleCampaign {
+    private record Term(Lease lease, CountDownLatch end, Thread leader) {}
+
+    private final LeaderElection election;
+    private final Context context;
+    private final Object source;
+    private final ApplicationContext events;
+
+    private volatile @Nullable Term term;
+    private volatile boolean isClosed;
+
+    RoleCampaign(LeaderElection election, Context context, Object source, ApplicationContext events) {
+        this.election = election;
+        this.context = context;
+        this.source = source;
+        this.events = events;
+    }
+
+    void start() {
+        election.campaign(this::lead);
+    }
+
+    private void lead(Lease lease) throws InterruptedException {
+        Thread thread = Thread.currentThread();
+        Term own = new Term(lease, new CountDownLatch(1), thread);
+        term = own;
+        if (isClosed) return;
+        // The election also interrupts this thread, but a listener may swallow that.
+        lease.onExpiring(left -> own.end().countDown());
+        ClassLoader former = thread.getContextClassLoader();
+        thread.setContextClassLoader(events.getClassLoader());
+        try {
+            events.publishEvent(new OnGrantedEvent(source, context, context.getRole()));
+            own.end().await();
+        } finally {
+            own.end().countDown();
+            try {
+                revoke();
+            } finally {
+                thread.setContextClassLoader(former);
+            }
+        }
+    }
+
+    /** Uses another thread, so that the election's interrupt cannot hit a listener that waits for its work to stop. */
+    private void revoke() {
+        CompletableFuture.runAsync(
+                        () -> events.publishEvent(new OnRevokedEvent(source, context, context.getRole())),
+                        task -> new Thread(task, "quorate-revoke-" + context.getRole()).start())
+                .join();
+    }
+
+    boolean isLeader() {
+        Term own = term;
+        return own != null
+                && own.end().getCount() > 0
+                && !isClosed
+                && own.lease().isValid();
+    }
+
+    void endTerm() {
+        Term own = term;
+        if (own != null) own.end().countDown();
+    }
+
+    /** Completes when the last event has been handled; at once in a listener of the grant, which would wait for itself. */
+    CompletableFuture<Void> close() {
+        isClosed = true;
+        endTerm();
+        Term own = term;
+        election.close();
+        if (own == null || !own.leader().equals(Thread.currentThread())) return election.whenClosed();
+        return CompletableFuture.completedFuture(null);
+    }
+}

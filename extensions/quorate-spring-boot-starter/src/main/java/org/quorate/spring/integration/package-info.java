@@ -1,0 +1,5 @@
+/** Spring Integration's lock registry and leader events. See docs/spring.md. */
+@NullMarked
+package org.quorate.spring.integration;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,156 @@
+package org.quorate.spring.shedlock;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.quorate.ClusterException;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.StoreEntry;
+import org.quorate.StoreSnapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps ShedLock's locks in the {@link ClusterStore}, below {@code shedlock}. They end by ShedLock's {@link
+ * ClockProvider}, whether their holder lives or not, so they are not leases. Needs no Spring context. Thread-safe.
+ *
+ * <p>Taking a free lock, extending it and releasing it are one change of the store each. Each waits for up to ten
+ * seconds, and not at all while the node has no quorum. None may be called in a callback of the node.
+ */
+public final class QuorateLockProvider implements ExtensibleLockProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorateLockProvider.class);
+    /** A conflict does not prove that the lock is held: its entry may just have been deleted. */
+    private static final int MAX_ATTEMPTS = 4;
+
+    private static final int NEW_ENTRIES_PER_SWEEP = 64;
+
+    private final ClusterStore store;
+    private final StoreCalls calls;
+    /** So that an outage is logged once, not at each tick. */
+    private final AtomicBoolean isUnavailable = new AtomicBoolean();
+
+    private int newEntries; // since the last sweep; guarded by this
+    private Instant lastSweep = Instant.MIN; // guarded by this
+
+    /** Creates a provider that uses the store of {@code node}. */
+    public QuorateLockProvider(ClusterManager node) {
+        this.store = node.store();
+        this.calls = new StoreCalls(requireNonNull(node));
+    }
+
+    /**
+     * Takes the lock. Empty if it is held, if the thread is interrupted, or if the cluster cannot decide. A request that
+     * succeeds after this method has given up is undone.
+     *
+     * @throws LockException if the store is full, or has other data in the place of the lock
+     */
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        if (Thread.currentThread().isInterrupted()) return Optional.empty();
+        try {
+            Optional<SimpleLock> lock = acquire(configuration);
+            if (isUnavailable.getAndSet(false)) LOG.info("ShedLock's locks are available again");
+            return lock;
+        } catch (ClusterException failure) {
+            if (!StoreCalls.isUnavailable(failure))
+                throw new LockException(
+                        "cannot take the lock \"" + configuration.getName() + "\": " + failure.getMessage(), failure);
+            if (!isUnavailable.getAndSet(true))
+                LOG.warn(
+                        "skipping \"{}\" and other jobs with a lock until the store is writable: {}",
+                        configuration.getName(),
+                        failure.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<SimpleLock> acquire(LockConfiguration configuration) {
+        String path = LockEntries.path(configuration.getName());
+        long deadline = StoreCalls.deadline(configuration.getLockAtMostUntil());
+        calls.requireWritable(deadline);
+        // The first attempt trusts this node's replica, because the commit's condition detects an outdated entry.
+        for (int attempt = 1; ; attempt++) {
+            StoreSnapshot snapshot = attempt == 1 ? store.snapshot() : calls.await(store.latest(), deadline);
+            Optional<StoreEntry> entry = find(snapshot, path);
+            Instant end = entry.map(found -> end(found, configuration)).orElse(Instant.EPOCH);
+            if (entry.isPresent() && end.isAfter(ClockProvider.now())) {
+                if (attempt == 1) continue;
+                return Optional.empty();
+            }
+            try {
+                long version = entry.map(StoreEntry::version).orElse(0L);
+                Optional<SimpleLock> lock = take(configuration, path, version, end, deadline);
+                if (isSweepDue(entry.isEmpty())) sweep(LockEntries.MAX_KEPT);
+                return lock;
+            } catch (ClusterException failure) {
+                if (failure.code() == ClusterException.Code.STORE_FULL && attempt < MAX_ATTEMPTS)
+                    calls.await(sweep(0), deadline);
+                else if (!StoreCalls.isConflict(failure)) throw failure;
+                else if (attempt == MAX_ATTEMPTS) return Optional.empty();
+            }
+        }
+    }
+
+    private Optional<SimpleLock> take(
+            LockConfiguration configuration, String path, long version, Instant formerEnd, long deadline) {
+        CompletableFuture<Long> written = calls.commit(
+                LockEntries.write(path, version, configuration.getLockAtMostUntil()), ClusterStore.DEFAULT_TIMEOUT);
+        HeldLock lock = new HeldLock(calls, path, configuration, written);
+        boolean isTaken = false;
+        try {
+            calls.await(written, deadline);
+            isTaken = !Thread.currentThread().isInterrupted();
+            return isTaken ? Optional.of(lock) : Optional.empty();
+        } finally {
+            if (!isTaken) lock.release(formerEnd); // the job does not run, so lockAtLeastFor does not apply
+        }
+    }
+
+    private static Optional<StoreEntry> find(StoreSnapshot snapshot, String path) {
+        Optional<StoreEntry> entry = snapshot.get(path);
+        Optional<StoreEntry> obstacle = entry.filter(StoreEntry::isDirectory)
+                .or(() -> snapshot.get(LockEntries.DIRECTORY).filter(found -> !found.isDirectory()));
+        if (obstacle.isPresent())
+            throw new LockException("cannot write the lock " + path + ", because "
+                    + obstacle.get().path() + " in the store is a " + (entry.isPresent() ? "directory" : "value")
+                    + "; move or delete it");
+        return entry;
+    }
+
+    /** A damaged entry may have replaced that of a running job, so it counts as a lock that was taken at its time. */
+    private static Instant end(StoreEntry entry, LockConfiguration configuration) {
+        return LockEntries.end(entry).orElseGet(() -> {
+            Instant assumed = entry.time().plusSeconds(1).plus(configuration.getLockAtMostFor());
+            LOG.warn(
+                    "{} in the store does not contain a time; the lock counts as held until {}, or until you delete it",
+                    entry.path(),
+                    assumed);
+            return assumed;
+        });
+    }
+
+    private synchronized boolean isSweepDue(boolean hasNewEntry) {
+        Instant now = ClockProvider.now();
+        if (hasNewEntry) newEntries++;
+        if (newEntries < NEW_ENTRIES_PER_SWEEP && now.isBefore(lastSweep.plus(LockEntries.KEPT_FOR))) return false;
+        newEntries = 0;
+        lastSweep = now;
+        return true;
+    }
+
+    /** The future never fails: the next sweep deletes what this one has left. */
+    private CompletableFuture<?> sweep(int kept) {
+        return LockEntries.sweep(store.snapshot(), ClockProvider.now(), kept)
+                .map(deletions -> store.commit(deletions).handle((made, failure) -> made != null))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+}

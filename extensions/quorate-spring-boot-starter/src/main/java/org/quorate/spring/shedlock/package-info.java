@@ -1,0 +1,5 @@
+/** ShedLock's locks in the store of the cluster. See docs/spring.md. */
+@NullMarked
+package org.quorate.spring.shedlock;
+
+import org.jspecify.annotations.NullMarked;
