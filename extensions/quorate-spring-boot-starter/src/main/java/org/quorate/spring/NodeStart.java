@@ -1,0 +1,159 @@
+package org.quorate.spring;
+
+import static org.quorate.spring.PropertyErrors.checked;
+import static org.quorate.spring.PropertyErrors.invalid;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
+import org.quorate.ClusterException;
+import org.quorate.ClusterKey;
+import org.quorate.ClusterManager;
+import org.quorate.Formation;
+import org.quorate.LinkConfig;
+import org.quorate.NodeConfig;
+import org.quorate.spring.PropertyRules.Mode;
+
+/** Starts the node that the properties describe. */
+final class NodeStart {
+    /** Another program can take a free port before the node has bound it. */
+    private static final int PORT_ATTEMPTS = 5;
+
+    private final QuorateProperties properties;
+    private final Mode mode;
+    private final String applicationName;
+    private final List<QuorateCustomizer> customizers;
+
+    /** Checks the properties. {@code applicationName} is empty if the application has none. */
+    NodeStart(QuorateProperties properties, String applicationName, List<QuorateCustomizer> customizers) {
+        this.properties = properties;
+        this.mode = PropertyRules.modeOf(properties);
+        this.applicationName = applicationName;
+        this.customizers = customizers;
+    }
+
+    /** Blocks until the node is a member of its cluster. */
+    ClusterManager run() throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return await(builder().startAsync());
+            } catch (ClusterException failure) {
+                if (mode != Mode.ALONE || failure.code() != ClusterException.Code.PORT_BUSY || attempt == PORT_ATTEMPTS)
+                    throw failure;
+            }
+        }
+    }
+
+    /** Waits without a timeout: only then does Spring interrupt the start when the JVM is told to end. */
+    private static ClusterManager await(CompletableFuture<ClusterManager> start) throws InterruptedException {
+        try {
+            return start.get();
+        } catch (InterruptedException shutdown) {
+            if (!start.cancel(true)) start.thenAccept(ClusterManager::close);
+            throw shutdown;
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
+        }
+    }
+
+    private ClusterManager.Builder builder() {
+        ClusterManager.Builder builder = ClusterManager.builder();
+        switch (mode) {
+            case REPLICA -> place(builder.formation(formation()));
+            case FIXED -> set(builder, "corosync-conf", properties.corosyncConf(), (b, it) -> b.config(path(it)));
+            case ALONE -> builder.config(configOfOne(), ClusterKey.generate());
+        }
+        set(builder, "data-dir", properties.dataDir(), (b, it) -> b.dataDir(path(it)));
+        set(builder, "node-name", properties.nodeName(), (b, it) -> b.nodeName(it.strip()));
+        set(builder, "lease-time", properties.leaseTime(), ClusterManager.Builder::leaseTime);
+        properties
+                .attributes()
+                .forEach((name, value) -> checked("quorate.attributes", () -> builder.attribute(name, value)));
+        customizers.forEach(each -> each.customize(builder));
+        return builder;
+    }
+
+    Formation formation() {
+        Formation all = named();
+        all = set(all, "seeds", String.join(",", properties.seeds()), Formation::seeds);
+        all = set(all, "size", properties.size(), Formation::size);
+        all = set(all, "secret", properties.secret(), (f, it) -> f.secret(it.toCharArray()));
+        all = set(all, "secret-file", properties.secretFile(), (f, it) -> f.secretFile(secretFile(it)));
+        all = set(all, "also-accept", properties.alsoAccept(), (f, it) -> f.alsoAccept(it.toCharArray()));
+        all = set(all, "also-accept-file", properties.alsoAcceptFile(), (f, it) -> f.alsoAcceptFile(secretFile(it)));
+        all = set(all, "remove-after", properties.removeAfter(), Formation::removeAfter);
+        all = set(all, "timeout", properties.timeout(), Formation::timeout);
+        if (properties.disposable()) all = all.disposable();
+        return properties.joinOnly() ? all.joinOnly() : all;
+    }
+
+    private Formation named() {
+        if (!properties.cluster().isBlank())
+            return checked(
+                    "quorate.cluster", () -> Formation.of(properties.cluster().strip()));
+        if (!applicationName.isBlank())
+            return checked(
+                    "quorate.cluster is not set, and spring.application.name cannot stand in for it",
+                    () -> Formation.of(applicationName.strip()));
+        if (mode == Mode.ALONE) return Formation.of("local");
+        throw invalid("the cluster has no name; set quorate.cluster or spring.application.name");
+    }
+
+    private void place(ClusterManager.Builder builder) {
+        String address = properties.address().strip();
+        Integer port = properties.port();
+        if (port == null) set(builder, "address", address, (b, it) -> b.link(0, it));
+        else if (port < 0 || port > 65_534)
+            throw invalid("quorate.port is " + port + ", but must be in 0..65534: the node also uses the next port");
+        else builder.joinAddress(address.isEmpty() ? "0.0.0.0" : address, port);
+    }
+
+    /** A fixed list needs no certificates and no search for others, so the node starts at once. */
+    private ClusterConfig configOfOne() {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        String name = properties.nodeName().isBlank()
+                ? "local"
+                : properties.nodeName().strip();
+        NodeConfig self = checked("quorate.node-name", () -> NodeConfig.of(1, name, loopback.getHostAddress()));
+        try (DatagramSocket free = new DatagramSocket(0, loopback)) {
+            return ClusterConfig.builder(named().clusterName())
+                    .link(LinkConfig.of(0).withPort(free.getLocalPort()))
+                    .node(self)
+                    .build();
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot find a free port on " + loopback.getHostAddress(), failure);
+        }
+    }
+
+    /** Errors name a missing file, so a secret in the place of its file must not get that far. */
+    private static Path secretFile(String text) {
+        Path file = path(text);
+        if (text.strip().matches("[\\w+/=-]{32,}") && !Files.exists(file) && !hasDirectory(file))
+            throw new IllegalArgumentException("there is no such file, and its name is not shown because it looks like"
+                    + " a secret; give the path of the file that contains the secret");
+        return file;
+    }
+
+    private static boolean hasDirectory(Path file) {
+        return file.getNameCount() > 1 && Files.isDirectory(file.getParent());
+    }
+
+    private static Path path(String text) {
+        return Path.of(text.strip());
+    }
+
+    /** Applies a property if it is set. */
+    private static <T, V> T set(T target, String property, @Nullable V value, BiFunction<T, V, T> setter) {
+        if (value == null || value.toString().isBlank()) return target;
+        return checked("quorate." + property, () -> setter.apply(target, value));
+    }
+}

@@ -1,0 +1,22 @@
+package org.quorate.spring;
+
+import java.util.function.Supplier;
+import org.quorate.ClusterException;
+
+/** Errors that name the property at fault. */
+final class PropertyErrors {
+    private PropertyErrors() {}
+
+    static ClusterException invalid(String message) {
+        return new ClusterException(ClusterException.Code.CONFIGURATION_INVALID, message);
+    }
+
+    /** Runs a setter of the library, and puts the name of the property before its objection. */
+    static <T> T checked(String property, Supplier<T> setter) {
+        try {
+            return setter.get();
+        } catch (IllegalArgumentException refused) {
+            throw invalid(property + ": " + refused.getMessage());
+        }
+    }
+}

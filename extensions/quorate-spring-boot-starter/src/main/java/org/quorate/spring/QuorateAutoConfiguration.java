@@ -1,0 +1,89 @@
+package org.quorate.spring;
+
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import org.quorate.ClusterListener;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.LockService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Makes the application a node, unless {@code quorate.enabled} is false. Provides the beans {@link ClusterManager},
+ * {@link ClusterStore} and {@link LockService}, each unless the application has its own, and all that builds on them.
+ * Creating the node blocks until it is a member of its cluster. The properties are listed in docs/spring.md.
+ *
+ * <p>Applications use only the name of this class, to order or exclude it.
+ */
+@AutoConfiguration(
+        beforeName = "org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration",
+        afterName = {
+            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
+            "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
+        })
+@ConditionalOnProperty(name = "quorate.enabled", havingValue = "true", matchIfMissing = true)
+@EnableConfigurationProperties(QuorateProperties.class)
+public final class QuorateAutoConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorateAutoConfiguration.class);
+
+    QuorateAutoConfiguration(
+            QuorateProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
+        PropertyRules.checkOptionalParts(properties, name -> ClassUtils.isPresent(name, beans.getBeanClassLoader()));
+        for (String name : PropertyRules.unknown(Binder.get(environment)))
+            LOG.warn("the property {} is unknown and has no effect; check its spelling", name);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    ClusterManager quorateClusterManager(
+            QuorateProperties properties, Environment environment, ObjectProvider<QuorateCustomizer> customizers)
+            throws InterruptedException {
+        return new NodeStart(
+                        properties,
+                        environment.getProperty("spring.application.name", ""),
+                        customizers.orderedStream().toList())
+                .run();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    ClusterStore quorateClusterStore(ClusterManager node) {
+        return node.store();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    LockService quorateLockService(ClusterManager node) {
+        return node.locks();
+    }
+
+    /** Runs last, so that listeners may depend on the node. It also starts the node of a lazy application. */
+    @Bean
+    SmartInitializingSingleton quorateListeners(ClusterManager node, ObjectProvider<ClusterListener> listeners) {
+        return () -> listeners.orderedStream().forEach(node::addListener);
+    }
+
+    /** A scheduler may wait for its jobs until it is destroyed, and they need the node so long. */
+    @Bean
+    SmartInitializingSingleton quorateShutdownOrder(ConfigurableListableBeanFactory beans) {
+        return () -> {
+            for (String node : beans.getBeanNamesForType(ClusterManager.class, false, false))
+                for (Class<?> type : List.of(TaskScheduler.class, ScheduledExecutorService.class))
+                    for (String scheduler : beans.getBeanNamesForType(type, false, false))
+                        beans.registerDependentBean(node, scheduler);
+        };
+    }
+}
