@@ -1,7 +1,8 @@
 /**
  * Makes a Spring Boot application a node of a cluster. See docs/spring.md.
  *
- * <p>Applications use {@code RunOnce}, {@code RunOnceContext} and {@code QuorateCustomizer}.
+ * <p>Applications use {@link org.quorate.spring.RunOnce}, {@link org.quorate.spring.RunOnceContext} and {@link
+ * org.quorate.spring.QuorateCustomizer}.
  */
 @NullMarked
 package org.quorate.spring;

@@ -1,0 +1,221 @@
+package org.quorate.spring;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.Lease;
+import org.quorate.LockOptions;
+import org.quorate.Registration;
+import org.quorate.StoreEntry;
+import org.quorate.StoreSnapshot;
+import org.quorate.Transaction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides for each tick of one job whether it runs here. The lock {@code run-once/NAME} keeps runs apart. That is not
+ * enough, because an instance that is late finds it free again. So the entry {@code run-once/NAME} has the time of the
+ * last run, and is written under the lock before the job starts. Thread-safe.
+ */
+final class RunOnceJob {
+    /** The work of a run. */
+    interface Work {
+        @Nullable
+        Object run() throws Throwable;
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(RunOnce.class);
+    /** A last run that lies further ahead is no ordinary difference of clocks. */
+    private static final Duration MAX_SKEW = Duration.ofMinutes(1);
+    /** The cluster cannot decide at present. Any other failure needs an operator, and goes to the scheduler. */
+    private static final Set<Code> PASSING =
+            EnumSet.of(Code.READ_ONLY, Code.OUTCOME_UNKNOWN, Code.LEASE_LOST, Code.QUEUE_FULL, Code.CLOSED);
+
+    private final String name;
+    private final String path;
+    private final Schedule schedule;
+    private final Supplier<ClusterManager> node;
+    private final Clock clock;
+    private final OncePerMinute warnings = new OncePerMinute();
+
+    /** Throws an {@link IllegalArgumentException} if the name is invalid. */
+    RunOnceJob(String name, Schedule schedule, Supplier<ClusterManager> node, Clock clock) {
+        if (name.contains("/")) throw new IllegalArgumentException("its name contains a slash");
+        this.name = name;
+        this.path = "run-once/" + name;
+        this.schedule = schedule;
+        this.node = node;
+        this.clock = clock;
+        Transaction unused = Transaction.begin().ifAbsent(path); // checks the path
+    }
+
+    /** Returns the result of {@code work}, or null if this tick is skipped. Blocks for up to three store timeouts. */
+    @Nullable
+    Object tick(Work work) throws Throwable {
+        Optional<RunOnceContext.Run> run = claim();
+        if (run.isEmpty()) return null;
+        try (Lease lease = run.get().lease()) {
+            LOG.debug("running {} for {}, fencing token {}", name, run.get().scheduledTime(), lease.fencingToken());
+            try {
+                return perform(run.get(), work);
+            } finally {
+                if (schedule.countsFromEnd()) recordEnd(lease);
+            }
+        }
+    }
+
+    /** Returns a run that is recorded and whose lease is held, or nothing. */
+    private Optional<RunOnceContext.Run> claim() {
+        ClusterManager cluster = node.get();
+        // a request would hold up the scheduler's thread until its timeout
+        if (!cluster.isQuorate())
+            return skipWithWarning("no quorum: " + cluster.quorum().message());
+        // the local replica can only be behind, so most late ticks end here without a message
+        if (due(cluster.store().snapshot(), clock.instant()).isEmpty()) return skip("not due");
+        Optional<Lease> lease = Optional.empty();
+        Optional<RunOnceContext.Run> run = Optional.empty();
+        try {
+            lease = await(cluster.locks().tryAcquire(path, LockOptions.DEFAULT));
+            if (lease.isEmpty()) return skip("running elsewhere");
+            StoreSnapshot latest = await(cluster.store().latest());
+            Instant now = clock.instant();
+            Optional<Instant> due = due(latest, now);
+            if (due.isEmpty()) return skip("not due");
+            record(lease.get(), now);
+            if (!lease.get().isValid()) return skipWithWarning("undecided: the lease has ended");
+            run = Optional.of(new RunOnceContext.Run(lease.get(), due.get()));
+            return run;
+        } catch (ClusterException failure) {
+            if (!PASSING.contains(failure.code())) throw failure;
+            return skipWithWarning("undecided: " + failure.getMessage());
+        } catch (InterruptedException shutdown) {
+            Thread.currentThread().interrupt();
+            return skip("undecided: the thread was interrupted");
+        } finally {
+            if (run.isEmpty()) lease.ifPresent(Lease::close);
+        }
+    }
+
+    private Optional<Instant> due(StoreSnapshot snapshot, Instant now) {
+        Optional<Instant> last = snapshot.get(path).map(this::lastRun);
+        if (last.isPresent() && last.get().isAfter(now.plus(MAX_SKEW)) && warnings.permits())
+            LOG.warn(
+                    "the last run of {} is recorded for {}, but this clock shows {}; the job does not run here before"
+                            + " that. Correct the wrong clock; if it was another, delete {} from the store",
+                    name,
+                    last.get(),
+                    now,
+                    path);
+        return schedule.due(last, now);
+    }
+
+    private Instant lastRun(StoreEntry entry) {
+        try {
+            return Instant.parse(entry.text().strip());
+        } catch (DateTimeParseException foreign) {
+            throw new ClusterException(
+                    Code.CONFLICT,
+                    "the job " + name + " cannot run, because " + path + " in the store is not the time of its last"
+                            + " run, such as 2026-01-31T02:00:00Z; delete the entry, or rename the job");
+        }
+    }
+
+    private void record(Lease lease, Instant now) throws InterruptedException {
+        await(node.get()
+                .store()
+                .commit(Transaction.begin()
+                        .ifHeld(lease)
+                        .put(path, Schedule.mark(now).toString())));
+    }
+
+    private void recordEnd(Lease lease) {
+        try {
+            if (lease.isValid() && node.get().isQuorate()) record(lease, clock.instant());
+        } catch (ClusterException failure) {
+            LOG.warn("the end of {} is not recorded, so its next run may be early: {}", name, failure.getMessage());
+        } catch (InterruptedException shutdown) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private @Nullable Object perform(RunOnceContext.Run run, Work work) throws Throwable {
+        Interrupter interrupter = new Interrupter();
+        Registration watch = run.lease().onExpiring(interrupter::interrupt);
+        RunOnceContext.Run outer = RunOnceContext.swap(run);
+        try {
+            return work.run();
+        } finally {
+            RunOnceContext.swap(outer);
+            watch.close();
+            interrupter.end();
+        }
+    }
+
+    private <T> Optional<T> skip(String reason) {
+        LOG.debug("skipped {}: {}", name, reason);
+        return Optional.empty();
+    }
+
+    private <T> Optional<T> skipWithWarning(String reason) {
+        if (!warnings.permits()) return skip(reason);
+        LOG.warn("skipped {}: {}", name, reason);
+        return Optional.empty();
+    }
+
+    private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (InterruptedException shutdown) {
+            future.cancel(false);
+            throw shutdown;
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
+        }
+    }
+
+    /** Interrupts the thread of a run, but never the scheduler's next task on that thread. */
+    private final class Interrupter {
+        private final Thread thread = Thread.currentThread();
+        private boolean isRunning = true;
+        private boolean hasInterrupted;
+
+        synchronized void interrupt(Duration left) {
+            if (!isRunning) return;
+            hasInterrupted = true;
+            thread.interrupt();
+            LOG.warn(
+                    "interrupted {}: the node is cut off or closing, and its lease ends in {} ms",
+                    name,
+                    left.toMillis());
+        }
+
+        synchronized void end() {
+            isRunning = false;
+            if (hasInterrupted) Thread.interrupted();
+        }
+    }
+
+    private static final class OncePerMinute {
+        private static final long NANOS = Duration.ofMinutes(1).toNanos();
+
+        private long lastNanos = System.nanoTime() - NANOS;
+
+        synchronized boolean permits() {
+            long now = System.nanoTime();
+            if (now - lastNanos < NANOS) return false;
+            lastNanos = now;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package org.quorate.spring;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.StringUtils;
+
+/** When a job is due, given its last run anywhere in the cluster. Reads no clock. */
+sealed interface Schedule {
+    /** How early a scheduler may fire. It waits by the monotonic clock, which drifts against the wall clock. */
+    Duration ALLOWANCE = Duration.ofMillis(100);
+
+    /**
+     * Returns the instant that a run at {@code now} stands for; empty if none is due.
+     *
+     * @param last the {@link #mark} of the last run
+     */
+    Optional<Instant> due(Optional<Instant> last, Instant now);
+
+    /** Whether the interval counts from the end of a run. */
+    default boolean countsFromEnd() {
+        return false;
+    }
+
+    /** Returns what to record for a run at {@code now}. */
+    static Instant mark(Instant now) {
+        return now.plus(ALLOWANCE);
+    }
+
+    /**
+     * Reads the annotation as Spring's scheduler does.
+     *
+     * @param resolver replaces placeholders and expressions
+     * @throws IllegalArgumentException unless it has exactly one valid trigger that repeats
+     */
+    static Schedule of(Scheduled scheduled, UnaryOperator<String> resolver) {
+        List<Schedule> found = new ArrayList<>();
+        String cron = resolver.apply(scheduled.cron());
+        if (cron.equals(Scheduled.CRON_DISABLED)) found.add(new Never());
+        else if (!cron.isEmpty()) {
+            String zone = resolver.apply(scheduled.zone());
+            found.add(new Cron(
+                    CronExpression.parse(cron),
+                    zone.isBlank()
+                            ? ZoneId.systemDefault()
+                            : StringUtils.parseTimeZoneString(zone).toZoneId()));
+        }
+        for (Duration each : intervals(scheduled, scheduled.fixedRate(), resolver.apply(scheduled.fixedRateString())))
+            found.add(new Interval(each, false));
+        for (Duration each : intervals(scheduled, scheduled.fixedDelay(), resolver.apply(scheduled.fixedDelayString())))
+            found.add(new Interval(each, true));
+        if (found.size() != 1)
+            throw new IllegalArgumentException("its @Scheduled needs exactly one of cron, fixedRate and fixedDelay");
+        return found.get(0);
+    }
+
+    private static List<Duration> intervals(Scheduled scheduled, long number, String text) {
+        List<Duration> found = new ArrayList<>();
+        if (number >= 0) found.add(Duration.of(number, scheduled.timeUnit().toChronoUnit()));
+        if (!text.isEmpty())
+            found.add(DurationFormatterUtils.detectAndParse(
+                    text,
+                    DurationFormat.Unit.fromChronoUnit(scheduled.timeUnit().toChronoUnit())));
+        return found;
+    }
+
+    /** Due if one of its instants has come since the last run. */
+    record Cron(CronExpression expression, ZoneId zone) implements Schedule {
+        /** About 34 years: a 29th of February has the same weekday every 28. */
+        private static final long MAX_SECONDS_BACK = 1L << 30;
+
+        @Override
+        public Optional<Instant> due(Optional<Instant> last, Instant now) {
+            return latestUpTo(mark(now)).filter(instant -> last.isEmpty() || instant.isAfter(last.get()));
+        }
+
+        /** An expression tells only its next instant, so this looks further and further back. */
+        private Optional<Instant> latestUpTo(Instant limit) {
+            for (long back = 1; back <= MAX_SECONDS_BACK; back *= 2) {
+                Instant latest = null;
+                ZonedDateTime next = expression.next(limit.minusSeconds(back).atZone(zone));
+                for (; next != null && !next.toInstant().isAfter(limit); next = expression.next(next))
+                    latest = next.toInstant();
+                if (latest != null) return Optional.of(latest);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Due after 90 % of its length, so that the next tick of the instance that ran last is not a moment too early. */
+    record Interval(Duration length, boolean countsFromEnd) implements Schedule {
+        @Override
+        public Optional<Instant> due(Optional<Instant> last, Instant now) {
+            Duration least = length.minus(length.dividedBy(10));
+            boolean isEarly =
+                    last.isPresent() && Duration.between(last.get(), mark(now)).compareTo(least) < 0;
+            return isEarly ? Optional.empty() : Optional.of(now);
+        }
+    }
+
+    /** A cron that is switched off. */
+    record Never() implements Schedule {
+        @Override
+        public Optional<Instant> due(Optional<Instant> last, Instant now) {
+            return Optional.empty();
+        }
+    }
+}
