@@ -144,7 +144,8 @@ final class NodeStart {
     }
 
     private static boolean hasDirectory(Path file) {
-        return file.getNameCount() > 1 && Files.isDirectory(file.getParent());
+        Path parent = file.getParent();
+        return parent != null && Files.isDirectory(parent);
     }
 
     private static Path path(String text) {

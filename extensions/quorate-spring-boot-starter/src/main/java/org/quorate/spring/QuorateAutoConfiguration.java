@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.TaskScheduler;
@@ -38,6 +39,7 @@ import org.springframework.util.ClassUtils;
         })
 @ConditionalOnProperty(name = "quorate.enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
+@Import(HealthConfiguration.class)
 public final class QuorateAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(QuorateAutoConfiguration.class);
 

@@ -1,0 +1,78 @@
+package org.quorate.spring;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.quorate.ClusterManager;
+import org.quorate.Member;
+import org.quorate.Readiness;
+
+/** What a node's state means for health and availability. Never waits. Thread-safe. */
+final class NodeHealth {
+    /**
+     * What the health indicator shows.
+     *
+     * @param status the code of one of Spring's statuses
+     */
+    record Report(String status, Map<String, Object> details) {}
+
+    private final ClusterManager node;
+    private final boolean requiresQuorum;
+    private final CompletableFuture<Readiness> ready;
+    private final CompletableFuture<Void> closed;
+    private volatile boolean wasReady;
+
+    NodeHealth(ClusterManager node, boolean requiresQuorum) {
+        this.node = node;
+        this.requiresQuorum = requiresQuorum;
+        this.ready = node.whenReady();
+        this.closed = node.whenClosed();
+    }
+
+    /** Calls {@code action}, which must not block, whenever {@link #acceptsTraffic} or {@link #isBroken} may change. */
+    void onChange(Runnable action) {
+        ready.whenComplete((readiness, failure) -> action.run());
+        closed.whenComplete((nothing, failure) -> action.run());
+        if (requiresQuorum) node.onQuorumChange(quorum -> action.run());
+    }
+
+    /** Whether the node has been ready once and still runs. Each new membership interrupts its readiness briefly. */
+    boolean acceptsTraffic() {
+        if (!wasReady && (node.readiness().isReady() || (ready.isDone() && !ready.isCompletedExceptionally())))
+            wasReady = true;
+        return wasReady && !closed.isDone() && (!requiresQuorum || node.isQuorate());
+    }
+
+    /** Whether the node has stopped by itself, so that only a restart helps. */
+    boolean isBroken() {
+        return closed.isCompletedExceptionally();
+    }
+
+    Report report() {
+        Readiness readiness = node.readiness();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("message", isBroken() ? failure() : readiness.message());
+        details.put("node", node.self().name());
+        details.put("members", names(node.view().members()));
+        details.put("missing", names(node.quorum().missing()));
+        if (closed.isDone()) return new Report("DOWN", details);
+        if (readiness.isReady()) return new Report("UP", details);
+        return new Report(requiresQuorum && !node.isQuorate() ? "OUT_OF_SERVICE" : "UNKNOWN", details);
+    }
+
+    /** Returns why a node that {@link #isBroken} has stopped. */
+    String failure() {
+        return closed.handle((nothing, failure) -> "the node has stopped: "
+                        + (failure instanceof CompletionException && failure.getCause() != null
+                                        ? failure.getCause()
+                                        : failure)
+                                .getMessage())
+                .getNow("the node has stopped");
+    }
+
+    private static List<String> names(List<Member> members) {
+        return members.stream().map(Member::name).toList();
+    }
+}
