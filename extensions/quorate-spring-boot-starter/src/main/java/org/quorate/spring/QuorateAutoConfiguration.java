@@ -39,7 +39,7 @@ import org.springframework.util.ClassUtils;
         })
 @ConditionalOnProperty(name = "quorate.enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
-@Import({HealthConfiguration.class, ActuatorConfiguration.class})
+@Import({HealthConfiguration.class, ActuatorConfiguration.class, AdministrationConfiguration.class})
 public final class QuorateAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(QuorateAutoConfiguration.class);
 

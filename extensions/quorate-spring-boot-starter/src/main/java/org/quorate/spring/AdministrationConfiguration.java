@@ -1,0 +1,104 @@
+package org.quorate.spring;
+
+import static org.quorate.spring.PropertyErrors.checked;
+import static org.quorate.spring.PropertyErrors.invalid;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import org.quorate.ClusterManager;
+import org.quorate.agent.EmbeddedAgent;
+import org.quorate.agent.socket.AdminException;
+import org.quorate.console.Console;
+import org.quorate.console.Role;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** The admin socket and the web console, each if its property switches it on. */
+@Configuration(proxyBeanMethods = false)
+final class AdministrationConfiguration {
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(EmbeddedAgent.class)
+    @ConditionalOnProperty(name = "quorate.admin-socket.enabled", havingValue = "true")
+    static final class AdminSocket {
+        @Bean
+        @Lazy(false)
+        @ConditionalOnMissingBean
+        EmbeddedAgent quorateAdminSocket(ClusterManager node, QuorateProperties properties) {
+            try {
+                return EmbeddedAgent.start(node, Path.of(properties.dataDir().strip()));
+            } catch (AdminException failure) {
+                throw invalid("quorate.admin-socket.enabled: " + failure.getMessage());
+            }
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Console.class)
+    @ConditionalOnProperty(name = "quorate.console.enabled", havingValue = "true")
+    static final class WebConsole {
+        private static final Logger LOG = LoggerFactory.getLogger(Console.class);
+
+        @Bean
+        @Lazy(false)
+        @ConditionalOnMissingBean
+        Console quorateConsole(ClusterManager node, QuorateProperties all) {
+            QuorateProperties.Console properties = all.console();
+            Console.Builder builder = Console.on(node);
+            Integer port = properties.port();
+            if (port != null) checked("quorate.console.port", () -> builder.port(port));
+            if (!properties.address().isBlank()) builder.address(address(properties));
+            for (String name : properties.hostNames())
+                checked("quorate.console.host-names", () -> builder.hostName(name));
+            if (!properties.password().isEmpty())
+                checked(
+                        "quorate.console.password",
+                        () -> builder.password(properties.password().toCharArray()));
+            tls(builder, properties);
+            try {
+                Console console = builder.start();
+                if (properties.password().isEmpty())
+                    LOG.info("log in to the console once, within five minutes: {}", console.loginLink(Role.ADMIN));
+                return console;
+            } catch (IOException | IllegalArgumentException failure) {
+                throw invalid("cannot start the console; check quorate.console.port: " + failure.getMessage());
+            }
+        }
+
+        private static InetAddress address(QuorateProperties.Console properties) {
+            try {
+                InetAddress address = InetAddress.getByName(properties.address().strip());
+                if (!address.isLoopbackAddress()
+                        && (properties.password().isEmpty()
+                                || properties.certificate().isBlank()))
+                    throw invalid("quorate.console.address is not loopback, so it needs quorate.console.password and"
+                            + " quorate.console.certificate");
+                return address;
+            } catch (UnknownHostException unknown) {
+                throw invalid("quorate.console.address is not an address: " + unknown.getMessage());
+            }
+        }
+
+        private static void tls(Console.Builder builder, QuorateProperties.Console properties) {
+            String chain = properties.certificate().strip();
+            String key = properties.privateKey().strip();
+            if (chain.isEmpty() && !key.isEmpty())
+                throw invalid("quorate.console.private-key needs quorate.console.certificate");
+            if (chain.contains("-----BEGIN") || key.contains("-----BEGIN"))
+                throw invalid(
+                        "quorate.console.certificate and quorate.console.private-key are paths, not the contents");
+            try {
+                if (!chain.isEmpty()) builder.tls(Path.of(chain), Path.of(key.isEmpty() ? chain : key));
+            } catch (IOException | IllegalArgumentException failure) {
+                throw invalid("quorate.console.certificate or quorate.console.private-key cannot be used: " + failure);
+            }
+        }
+    }
+}
