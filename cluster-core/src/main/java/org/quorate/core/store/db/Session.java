@@ -67,7 +67,7 @@ final class Session implements AutoCloseable {
      * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if pmxcfs or a newer release has written the file
      */
     static Opened open(Path file, Tree known) throws IOException, DamagedFileException {
-        // Otherwise the driver runs a query after each row. Drivers before 3.46 have no setter, and ignore this.
+        // Otherwise the driver runs a query after each row. Version 3.45 has no setter, and ignores this.
         Properties properties = new Properties();
         properties.setProperty("jdbc.get_generated_keys", "false");
         SQLiteConfig config = new SQLiteConfig(properties);
