@@ -28,6 +28,7 @@
     <module>extensions/cluster-cli</module>
     <module>extensions/quorate-spring-boot-starter</module>
     <module>examples</module>
+    <module>qa/oldest-libraries</module>
     <module>qa/system-tests</module>
   </modules>
 
@@ -64,6 +65,7 @@
     <curator.version>5.9.0</curator.version>
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.26.2</japicmp.version>
+    <javassist.version>3.30.2-GA</javassist.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
