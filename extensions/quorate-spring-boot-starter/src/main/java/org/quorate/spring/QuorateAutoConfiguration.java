@@ -62,13 +62,13 @@ public final class QuorateAutoConfiguration {
                 .run();
     }
 
-    @Bean
+    @Bean(destroyMethod = "") // a part of the node, and ends with it
     @ConditionalOnMissingBean
     ClusterStore quorateClusterStore(ClusterManager node) {
         return node.store();
     }
 
-    @Bean
+    @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     LockService quorateLockService(ClusterManager node) {
         return node.locks();
