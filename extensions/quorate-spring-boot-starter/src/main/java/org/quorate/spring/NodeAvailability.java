@@ -7,14 +7,14 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Publishes availability events, so that the application is ready and alive only if it says so itself and its node is,
  * too. They come from a thread of their own, because their listeners may wait for the node.
  */
-final class NodeAvailability implements ApplicationListener<AvailabilityChangeEvent<?>>, AutoCloseable {
+final class NodeAvailability implements AutoCloseable {
     private final NodeHealth health;
     private final ApplicationEventPublisher events;
     private final ThreadPoolExecutor publisher;
@@ -41,8 +41,9 @@ final class NodeAvailability implements ApplicationListener<AvailabilityChangeEv
         health.onChange(() -> publisher.execute(this::update));
     }
 
-    @Override
-    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+    /** An annotated method of a late bean is the last listener, so no other one gets the correction before this event. */
+    @EventListener
+    void onApplicationEvent(AvailabilityChangeEvent<?> event) {
         synchronized (this) {
             if (event.getState() instanceof ReadinessState state) {
                 isAccepting = state == ReadinessState.ACCEPTING_TRAFFIC;
@@ -54,7 +55,8 @@ final class NodeAvailability implements ApplicationListener<AvailabilityChangeEv
         publisher.execute(this::update);
     }
 
-    private void update() {
+    /** Publishes what has changed. */
+    void update() {
         boolean breaks;
         boolean accepts;
         boolean changes;
