@@ -129,13 +129,14 @@ final class Fence {
         if (!lease.askToStop(byNanos)) return;
         mustStop.increment();
         if (!lease.needsTimeToStop()) return;
+        long leftMillis = lease.timeToStop().toMillis(); // a quick holder has closed its lease before the message
         workers.execute(() -> {
             flight.leaseChanged(lease.name(), lease.fencingToken(), "MUST_STOP");
             LOG.warn(
                     "node {}: the holder of {} has to stop within {} ms; last resort: {}",
                     node,
                     lease,
-                    lease.timeToStop().toMillis(),
+                    leftMillis,
                     lease.asked.options().lastResort());
         });
     }
