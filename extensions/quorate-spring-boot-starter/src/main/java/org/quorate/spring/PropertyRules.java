@@ -111,6 +111,7 @@ final class PropertyRules {
             // Boot's own report would show the values, and so a secret under a misspelt name
             if (!(failure.getCause() instanceof UnboundConfigurationPropertiesException unbound)) throw failure;
             return unbound.getUnboundProperties().stream()
+                    .filter(each -> !each.getValue().toString().isBlank())
                     .map(each -> each.getName().toString())
                     .toList();
         }

@@ -1,8 +1,8 @@
 package org.quorate.spring;
 
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -46,11 +46,11 @@ final class RunOnceJob {
     private final String path;
     private final Schedule schedule;
     private final Supplier<ClusterManager> node;
-    private final Clock clock;
+    private final InstantSource clock;
     private final OncePerMinute warnings = new OncePerMinute();
 
     /** Throws an {@link IllegalArgumentException} if the name is invalid. */
-    RunOnceJob(String name, Schedule schedule, Supplier<ClusterManager> node, Clock clock) {
+    RunOnceJob(String name, Schedule schedule, Supplier<ClusterManager> node, InstantSource clock) {
         if (name.contains("/")) throw new IllegalArgumentException("its name contains a slash");
         this.name = name;
         this.path = "run-once/" + name;

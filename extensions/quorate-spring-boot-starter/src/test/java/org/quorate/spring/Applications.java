@@ -1,0 +1,34 @@
+package org.quorate.spring;
+
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import org.awaitility.core.ConditionFactory;
+import org.quorate.ClusterManager;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Application contexts with the starter. */
+final class Applications {
+    static final String SECRET = "5f0c1be7a94d83627e01c9b4d6a3f8520b7e94c1d3a6f285";
+
+    private Applications() {}
+
+    static ApplicationContextRunner with(String... properties) {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        QuorateAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class))
+                .withPropertyValues(properties);
+    }
+
+    /** Returns an application that uses {@code node}, and leaves it open. */
+    static ApplicationContextRunner on(ClusterManager node, String... properties) {
+        return with(properties)
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("node", node));
+    }
+
+    static ConditionFactory patiently() {
+        return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(10));
+    }
+}

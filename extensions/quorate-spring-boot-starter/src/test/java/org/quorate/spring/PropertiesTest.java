@@ -1,0 +1,170 @@
+package org.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.spring.Applications.SECRET;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.Formation;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** A wrong property fails the start with one message that names it, and without the secret. */
+class PropertiesTest {
+    private static final String REPLICA = "cluster=orders seeds=127.0.0.1 size=3 disposable=true secret=" + SECRET;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            enabled=true                                | quorate.seeds is not set
+            size=3                                      | quorate.size=1
+            size=1 secret=SECRET                        | quorate.secret is for replicas
+            size=1 join-only=true                       | quorate.join-only is for replicas
+            size=1 cluster=no_good                      | quorate.cluster: the cluster name "no_good" is invalid
+            REPLICA node-name=no_good!                  | quorate.node-name
+            size=1 lease-time=-1s                       | quorate.lease-time
+            size=1 admin-socket.enabled=true            | needs quorate.data-dir
+            size=1 console.enabled=true console.port=-4 | quorate.console.port
+            size=1 console.enabled=true console.address=192.0.2.1 | needs quorate.console.password
+            size=1 console.enabled=true console.password=short    | quorate.console.password
+            size=1 console.enabled=true console.certificate=none  | quorate.console.certificate
+            corosync-conf=a.conf seeds=peers            | quorate.corosync-conf and quorate.seeds exclude each other
+            corosync-conf=a.conf secret=SECRET          | quorate.corosync-conf and quorate.secret exclude each other
+            REPLICA size=                               | quorate.size: the number
+            REPLICA size=0                              | quorate.size: the size 0
+            REPLICA secret=                             | quorate.secret or quorate.secret-file
+            REPLICA disposable=false                    | quorate.data-dir
+            REPLICA cluster=                            | set quorate.cluster or spring.application.name
+            REPLICA secret-file=secret                  | quorate.secret and quorate.secret-file exclude each other
+            REPLICA secret= secret-file=SECRET          | quorate.secret-file: there is no such file
+            REPLICA secret= secret-file=missing         | quorate.secret-file
+            REPLICA secret=short                        | quorate.secret: the secret has 5 characters
+            REPLICA also-accept=short                   | quorate.also-accept: the secret has 5 characters
+            REPLICA secret=${THE_SECRET_OF_THE_ORDER_SERVICE_IN_PRODUCTION} | quorate.secret contains a placeholder
+            REPLICA data-dir=${NO_SUCH_VARIABLE}/node   | quorate.data-dir contains a placeholder
+            REPLICA seeds=tcp://peers                   | quorate.seeds: a seed is not a URL
+            REPLICA port=65535                          | quorate.port is 65535
+            REPLICA address=192.0.2.1                   | quorate.address
+            REPLICA timeout=0                           | quorate.timeout
+            REPLICA remove-after=5                      | quorate.remove-after
+            """)
+    void namesThePropertyAtFault(String properties, String expected) {
+        assertThat(failureOf(Applications.with(prefixed(properties)))).contains(expected);
+    }
+
+    @Test
+    void namesAllMissingPropertiesAtOnce() {
+        assertThat(failureOf(Applications.with("quorate.seeds=peers")))
+                .contains("quorate.size", "quorate.secret-file", "quorate.data-dir", "quorate.disposable");
+    }
+
+    @Test
+    void refusesAnApplicationNameThatIsNoClusterName() {
+        assertThat(failureOf(Applications.with("quorate.size=1", "spring.application.name=order-management-service")))
+                .contains("quorate.cluster is not set", "order-management-service", "1 to 15 letters");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "console.enabled=true, org.quorate.console, org.quorate:cluster-console",
+        "admin-socket.enabled=true, org.quorate.agent, org.quorate:cluster-agent",
+        "leader.roles=billing, org.springframework.integration, spring-integration-core"
+    })
+    void namesTheDependencyThatAPropertyNeeds(String property, String hidden, String artifact) {
+        ApplicationContextRunner application = Applications.with("quorate.size=1", "quorate." + property)
+                .withClassLoader(new FilteredClassLoader(hidden));
+
+        assertThat(failureOf(application)).contains(property.split("=")[0], artifact);
+    }
+
+    @Test
+    void passesEachPropertyToTheFormation() {
+        Formation formation = new NodeStart(
+                        binder(
+                                        "seeds=a,b:7000 size=5 disposable=true join-only=true remove-after=1h timeout=20s secret="
+                                                + SECRET + " also-accept=x" + SECRET)
+                                .bindOrCreate("quorate", QuorateProperties.class),
+                        "orders",
+                        List.of())
+                .formation();
+
+        assertThat(formation).hasToString("formation of orders, size 5, seeds [a:5404, b:7000], disposable, join only");
+        assertThat(formation.removeAfter()).isEqualTo(Duration.ofHours(1));
+        assertThat(formation.timeout()).isEqualTo(Duration.ofSeconds(20));
+        assertThat(formation.readSecret(warning -> {})).isEqualTo(SECRET.toCharArray());
+        assertThat(formation.readAlsoAccepted(warning -> {})).contains(("x" + SECRET).toCharArray());
+    }
+
+    @Test
+    void findsMisspeltNames() {
+        assertThat(PropertyRules.unknown(binder("size=1 attributes.zone=a secrets=x console.enable=true")))
+                .containsExactlyInAnyOrder("quorate.secrets", "quorate.console.enable");
+    }
+
+    @Test
+    void printsNoSecret() {
+        QuorateProperties properties =
+                binder(REPLICA + " console.password=" + SECRET).bindOrCreate("quorate", QuorateProperties.class);
+
+        assertThat(properties + " " + properties.console()).doesNotContain(SECRET);
+    }
+
+    @Test
+    void hasNoBeansWhenDisabled() {
+        Applications.with("quorate.enabled=false")
+                .run(context ->
+                        assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.contains("quorate")));
+    }
+
+    @Test
+    void shipsADescriptionOfEachProperty() throws IOException {
+        String metadata = Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
+
+        assertThat(metadata)
+                .contains("\"quorate.secret-file\"", "\"quorate.health.require-quorum\"", "\"quorate.leader.roles\"")
+                .contains("Number of replicas that found the cluster");
+    }
+
+    /** Returns the report of the failed start, after checking that no exception has the secret. */
+    private static String failureOf(ApplicationContextRunner application) {
+        StringBuilder report = new StringBuilder();
+        application.run(context -> {
+            assertThat(context).hasFailed();
+            StringWriter trace = new StringWriter();
+            context.getStartupFailure().printStackTrace(new PrintWriter(trace));
+            assertThat(trace.toString()).doesNotContain(SECRET);
+            FailureAnalysis analysis = new ClusterFailureAnalyzer().analyze(context.getStartupFailure());
+            assertThat(analysis).as(trace.toString()).isNotNull();
+            report.append(analysis.getDescription()).append('\n').append(analysis.getAction());
+        });
+        return report.toString();
+    }
+
+    private static String[] prefixed(String properties) {
+        return Arrays.stream(properties
+                        .replace("=SECRET", "=" + SECRET)
+                        .replace("REPLICA", REPLICA)
+                        .split(" "))
+                .map(each -> "quorate." + each)
+                .toArray(String[]::new);
+    }
+
+    private static Binder binder(String properties) {
+        Map<String, String> values = Arrays.stream(prefixed(properties))
+                .collect(Collectors.toMap(each -> each.split("=")[0], each -> each.split("=")[1]));
+        return new Binder(new MapConfigurationPropertySource(values));
+    }
+}

@@ -1,0 +1,244 @@
+package org.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorate.spring.Applications.patiently;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.StoreEntry;
+import org.quorate.testing.TestCluster;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Mono;
+
+/** The annotation under Spring's own scheduler and proxies. */
+class RunOnceTest {
+    private static TestCluster cluster;
+
+    /** What the jobs report. */
+    static final class Runs {
+        final List<Object> all = new CopyOnWriteArrayList<>();
+    }
+
+    private final Runs runs = new Runs();
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.start(3);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @EnableScheduling
+    static class EachSecond {
+        private final Runs runs;
+
+        EachSecond(Runs runs) {
+            this.runs = runs;
+        }
+
+        @Scheduled(cron = "${job.cron:* * * * * *}")
+        @RunOnce("${job.name:seconds}")
+        void run() {
+            runs.all.add(RunOnceContext.findLease().isPresent() ? RunOnceContext.scheduledTime() : "plain");
+        }
+    }
+
+    @Test
+    void threeInstancesRunEachInstantOnce() {
+        on(1, EachSecond.class)
+                .run(first -> on(2, EachSecond.class)
+                        .run(second -> on(3, EachSecond.class).run(third -> {
+                            int before = runs.all.size();
+                            patiently().until(() -> runs.all.size() >= before + 3);
+                        })));
+
+        assertThat(runs.all).hasOnlyElementsOfType(Instant.class).doesNotHaveDuplicates();
+        assertThat(cluster.node(1).store().get("run-once/seconds")).isPresent();
+    }
+
+    @Test
+    void aMethodJustRunsWhenQuorateIsDisabled() {
+        Applications.with("quorate.enabled=false")
+                .withBean(Runs.class, () -> runs)
+                .withBean(EachSecond.class)
+                .run(context -> context.getBean(EachSecond.class).run());
+
+        assertThat(runs.all).contains("plain");
+        assertThatThrownBy(RunOnceContext::lease).hasMessageContaining("findLease");
+    }
+
+    interface Task {
+        int run();
+    }
+
+    static class Daily implements Task {
+        @Override
+        @Scheduled(fixedRateString = "1d")
+        @RunOnce
+        public int run() {
+            return 1;
+        }
+    }
+
+    @Test
+    void eachBeanIsAJobOfItsOwnByDefault() {
+        Applications.on(cluster.node(1))
+                .withBean("east", Daily.class)
+                .withBean("west", Daily.class)
+                .run(context -> {
+                    assertThat(context.getBean("east", Daily.class).run()).isEqualTo(1);
+                    assertThat(context.getBean("east", Daily.class).run()).isZero();
+                    assertThat(context.getBean("west", Daily.class).run()).isEqualTo(1);
+                });
+
+        assertThat(cluster.node(1).store().list("run-once"))
+                .extracting(StoreEntry::name)
+                .contains("east.run", "west.run");
+    }
+
+    @Test
+    void enclosesOtherAdviceSuchAsATransaction() {
+        ProxyFactory factory = new ProxyFactory(new Daily());
+        factory.addAdvice((MethodInterceptor) call -> {
+            if (call.getMethod().getName().equals("run"))
+                runs.all.add(RunOnceContext.lease().name());
+            return call.proceed();
+        });
+        Applications.on(cluster.node(1))
+                .withBean("advised", Task.class, () -> (Task) factory.getProxy())
+                .run(context -> {
+                    context.getBean(Task.class).run();
+                    context.getBean(Task.class).run();
+                });
+
+        assertThat(runs.all).containsExactly("run-once/advised.run");
+    }
+
+    @EnableScheduling
+    @EnableAsync(proxyTargetClass = true)
+    static class Aside {
+        private final Runs runs;
+
+        Aside(Runs runs) {
+            this.runs = runs;
+        }
+
+        @Async
+        @Scheduled(fixedRate = 100)
+        @RunOnce("aside")
+        void run() {
+            runs.all.add(RunOnceContext.lease().isValid());
+        }
+    }
+
+    @Test
+    void anAsynchronousMethodHoldsTheLeaseOnItsOwnThread() {
+        on(1, Aside.class).run(context -> patiently().until(() -> runs.all.contains(true)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Unscheduled | exactly one @Scheduled, but has 0
+            Twice       | exactly one @Scheduled, but has 2
+            OneTime     | exactly one of cron, fixedRate and fixedDelay
+            Reactive    | returns a Mono
+            Later       | returns a CompletableFuture
+            Private     | private, static or final method
+            Final       | final class
+            Slash       | contains a slash
+            SameName    | only one of them would run
+            """)
+    void refusesAMethodThatWouldNotRunOnce(String type, String expected) throws ClassNotFoundException {
+        on(1, Class.forName(getClass().getName() + "$" + type))
+                .run(context -> assertThat(new ClusterFailureAnalyzer()
+                                .analyze(context.getStartupFailure())
+                                .getDescription())
+                        .contains("@RunOnce cannot work on", type, expected));
+    }
+
+    static class Unscheduled {
+        @RunOnce("a")
+        void run() {}
+    }
+
+    static class Twice {
+        @Scheduled(fixedRate = 1000)
+        @Scheduled(cron = "@daily")
+        @RunOnce("a")
+        void run() {}
+    }
+
+    static class OneTime {
+        @Scheduled(initialDelay = 1000)
+        @RunOnce("a")
+        void run() {}
+    }
+
+    static class Reactive {
+        @Scheduled(cron = "@daily")
+        @RunOnce("a")
+        Mono<Void> run() {
+            return Mono.empty();
+        }
+    }
+
+    static class Later {
+        @Scheduled(cron = "@daily")
+        @RunOnce("a")
+        CompletableFuture<Void> run() {
+            return new CompletableFuture<>();
+        }
+    }
+
+    static class Private {
+        @Scheduled(cron = "@daily")
+        @RunOnce("a")
+        @SuppressWarnings("UnusedMethod")
+        private void run() {}
+    }
+
+    static final class Final {
+        @Scheduled(cron = "@daily")
+        @RunOnce("a")
+        void run() {}
+    }
+
+    static class Slash {
+        @Scheduled(cron = "@daily")
+        @RunOnce("a/b")
+        void run() {}
+    }
+
+    static class SameName {
+        @Scheduled(cron = "@daily")
+        @RunOnce("a")
+        void one() {}
+
+        @Scheduled(cron = "@hourly")
+        @RunOnce("a")
+        void other() {}
+    }
+
+    private ApplicationContextRunner on(int node, Class<?> job) {
+        return Applications.on(cluster.node(node))
+                .withBean(Runs.class, () -> runs)
+                .withBean(job);
+    }
+}
