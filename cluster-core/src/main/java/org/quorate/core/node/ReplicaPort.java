@@ -44,12 +44,7 @@ final class ReplicaPort implements Replica, AutoCloseable {
         this.bound = bound;
         this.secret = secret;
         this.inquirer = new Inquirer(
-                formation.seeds().stream().map(Formation.Seed::toString).toList(),
-                secret,
-                this,
-                host,
-                Inquirer.TIMEOUT,
-                OwnThread.numbered("cluster-inquiry"));
+                formation.seeds(), secret, this, host, Inquirer.TIMEOUT, OwnThread.numbered("cluster-inquiry"));
     }
 
     void begin(Predicate<String> isInRoster, Consumer<FormationInput> inputs) {

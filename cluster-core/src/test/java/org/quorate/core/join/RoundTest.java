@@ -1,7 +1,6 @@
 package org.quorate.core.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -18,11 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.quorate.Formation.Seed;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Inquirer;
 import org.quorate.core.join.inquiry.Round;
-import org.quorate.core.join.inquiry.Seed;
 
 /** A round asks the seeds and further addresses within bounds, whatever DNS does. */
 class RoundTest extends InquiryFixture {
@@ -53,23 +52,13 @@ class RoundTest extends InquiryFixture {
     }
 
     @Test
-    void seedsHaveThreeForms() {
-        assertThat(Seed.parse("peers")).isEqualTo(new Seed("peers", "peers", 5404));
-        assertThat(Seed.parse("10.0.0.1:7")).isEqualTo(new Seed("10.0.0.1:7", "10.0.0.1", 7));
-        assertThat(Seed.parse("[fd00::1]:7")).isEqualTo(new Seed("[fd00::1]:7", "fd00::1", 7));
-        assertThat(Seed.parse("fd00::1")).isEqualTo(new Seed("fd00::1", "fd00::1", 5404));
-        for (String wrong : List.of("", ":7", "a:", "a:0", "a:65536", "a b", "a,b", "http://a", "[a]:7", "[::1"))
-            assertThatIllegalArgumentException().as(wrong).isThrownBy(() -> Seed.parse(wrong));
-    }
-
-    @Test
     void seedsAreResolvedAnewAndEachAddressIsAskedOnce() throws IOException {
         TestReplica pear = replica("pear");
         String peers = "peers:" + pear.address().getPort();
         AtomicReference<List<InetAddress>> record = new AtomicReference<>(List.of());
         Dns dns = new Dns(name -> name.equals("peers") ? record.get() : List.of());
         Inquirer inquirer = closing(apple.inquirer(dns, TestReplica.PATIENT, peers, "nowhere"));
-        Round.Seed nowhere = new Round.Seed("nowhere", List.of());
+        Round.Seed nowhere = new Round.Seed("nowhere:5404", List.of());
         assertThat(inquirer.round(List.of(), answer -> {}))
                 .isEqualTo(new Round(List.of(new Round.Seed(peers, List.of()), nowhere), List.of(), 0));
 
@@ -89,7 +78,7 @@ class RoundTest extends InquiryFixture {
             record.add(InetAddress.getByAddress(new byte[] {127, 93, (byte) (i / 250), (byte) (1 + i % 250)}));
         AtomicInteger threads = new AtomicInteger();
         Inquirer inquirer = closing(new Inquirer(
-                List.of("many:" + further.getPort()),
+                List.of(new Seed("many", further.getPort())),
                 apple.secret,
                 apple,
                 new Dns(name -> record),

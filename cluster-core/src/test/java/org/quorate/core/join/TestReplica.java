@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.quorate.Formation.Seed;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.join.auth.ClusterSecret;
@@ -86,7 +88,8 @@ public final class TestReplica implements Replica, AutoCloseable {
     }
 
     Inquirer inquirer(LocalHost host, Duration timeout, String... seeds) {
-        return new Inquirer(List.of(seeds), secret, this, host, timeout, JoinWorld.threads());
+        return new Inquirer(
+                Stream.of(seeds).map(Seed::parse).toList(), secret, this, host, timeout, JoinWorld.threads());
     }
 
     Answer ask(InetSocketAddress other) {

@@ -26,6 +26,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.quorate.Formation.Seed;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.inquiry.Answer.Why;
@@ -71,19 +72,17 @@ public final class Inquirer implements AutoCloseable {
     /**
      * Creates an inquirer. Starts no thread yet.
      *
-     * @param seeds see {@link Seed#parse}
      * @param timeout usually {@link #TIMEOUT}
      * @param threads creates up to {@link #MAX_PARALLEL} threads, and one for each seed; they end when they are idle
-     * @throws IllegalArgumentException if a seed is invalid
      */
     public Inquirer(
-            List<String> seeds,
+            List<Seed> seeds,
             ClusterSecret secret,
             Replica replica,
             LocalHost host,
             Duration timeout,
             ThreadFactory threads) {
-        this.seeds = seeds.stream().map(Seed::parse).map(Lookup::new).toList();
+        this.seeds = seeds.stream().map(Lookup::new).toList();
         this.secret = secret;
         this.replica = replica;
         this.host = host;
@@ -179,7 +178,8 @@ public final class Inquirer implements AutoCloseable {
                 for (; event != null; event = events.poll()) event.run();
             }
             lastAsked.keySet().retainAll(known);
-            List<String> order = seeds.stream().map(each -> each.seed.text()).toList();
+            List<String> order =
+                    seeds.stream().map(each -> each.seed.toString()).toList();
             resolved.sort(Comparator.comparingInt(each -> order.indexOf(each.name())));
             return new Round(resolved, answers, known.size() - chosen.size());
         }
@@ -197,7 +197,7 @@ public final class Inquirer implements AutoCloseable {
                 List<InetSocketAddress> addresses = usable(each.found.stream()
                         .map(address -> new InetSocketAddress(address, each.seed.port()))
                         .toList());
-                resolved.add(new Round.Seed(each.seed.text(), addresses));
+                resolved.add(new Round.Seed(each.seed.toString(), addresses));
                 choose(addresses, FOR_SEEDS / seeds.size()); // its share, so that no seed waits for another one
             }
             if (awaited.isEmpty()) choose(List.copyOf(known), MAX_ASKED);
