@@ -136,11 +136,7 @@ final class MemberServices implements AutoCloseable {
         try {
             return HostDisk.of(dataDir);
         } catch (IOException unusable) {
-            throw new ClusterException(
-                    Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + dataDir + " cannot be used (" + FileProblem.withFile(unusable)
-                            + "); check its permissions",
-                    unusable);
+            throw FileProblem.unusable(dataDir, unusable);
         }
     }
 

@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.ClusterException;
-import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.files.ClusterCreation;
@@ -33,7 +31,6 @@ import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.reconfig.ChangeFiles;
-import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,14 +62,6 @@ final class ReplicaFiles implements AutoCloseable {
 
     NodeEnvironment environment() {
         return environment;
-    }
-
-    static ClusterException unusable(Path dataDir, IOException cause) {
-        return new ClusterException(
-                Code.DATA_DIR_UNUSABLE,
-                "the data directory " + dataDir + " cannot be used (" + FileProblem.withFile(cause)
-                        + "); check its permissions and the disk",
-                cause);
     }
 
     /** Returns what is on the disk. */

@@ -40,6 +40,7 @@ import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.store.lease.LeaseTimes;
+import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Durations;
 import org.slf4j.Logger;
@@ -81,7 +82,7 @@ final class ReplicaStart {
         try {
             return Files.createTempDirectory("quorate-");
         } catch (IOException failed) {
-            throw ReplicaFiles.unusable(Path.of(System.getProperty("java.io.tmpdir")), failed);
+            throw FileProblem.unusable(Path.of(System.getProperty("java.io.tmpdir")), failed);
         }
     }
 
@@ -143,7 +144,7 @@ final class ReplicaStart {
             done = true;
             return replica;
         } catch (IOException failed) {
-            throw ReplicaFiles.unusable(dataDir, failed);
+            throw FileProblem.unusable(dataDir, failed);
         } finally {
             if (!done) MemberServices.closeAll(taken == null ? null : taken.port(), secret, directory);
         }

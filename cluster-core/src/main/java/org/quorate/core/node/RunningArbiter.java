@@ -85,11 +85,7 @@ final class RunningArbiter implements Arbiter {
             started = new RunningArbiter(lock, authority, tokens, votes, setup);
             return started;
         } catch (IOException failed) {
-            throw new ClusterException(
-                    Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + directory + " cannot be used (" + FileProblem.withFile(failed)
-                            + "); check its files and permissions",
-                    failed);
+            throw FileProblem.unusable(directory, failed);
         } finally {
             if (started == null) MemberServices.closeAll(setup, votes, lock);
         }

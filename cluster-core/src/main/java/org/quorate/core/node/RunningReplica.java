@@ -100,7 +100,7 @@ final class RunningReplica implements FormationEffect.Host {
         try {
             loop.run(this);
         } catch (UncheckedIOException disk) {
-            fail(ReplicaFiles.unusable(files.environment().dataDir(), requireNonNull(disk.getCause())));
+            fail(FileProblem.unusable(files.environment().dataDir(), requireNonNull(disk.getCause())));
         } catch (Throwable broken) {
             LOG.error("internal error in formation", broken);
             fail(new ClusterException(Code.INTERNAL_ERROR, "formation has failed: " + broken, broken));

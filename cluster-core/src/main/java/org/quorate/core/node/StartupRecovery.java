@@ -37,11 +37,7 @@ final class StartupRecovery {
                 lock.close();
             }
         } catch (IOException failed) {
-            throw new ClusterException(
-                    Code.DATA_DIR_UNUSABLE,
-                    "the data directory " + dataDir + " cannot be used (" + FileProblem.withFile(failed)
-                            + "); check the disk",
-                    failed);
+            throw FileProblem.unusable(dataDir, failed);
         }
     }
 

@@ -7,7 +7,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.Objects;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
 
 /** Says why a file cannot be read or written. The JDK often gives only its name. */
 public final class FileProblem {
@@ -18,6 +21,15 @@ public final class FileProblem {
         if (failure instanceof FileSystemException known && known.getFile() != null)
             return known.getFile() + ": " + of(known);
         return Objects.requireNonNullElse(failure.getMessage(), "the system gives no reason");
+    }
+
+    /** Returns the error for a data directory in which an operation has failed. */
+    public static ClusterException unusable(Path dataDir, IOException failure) {
+        return new ClusterException(
+                Code.DATA_DIR_UNUSABLE,
+                "the data directory " + dataDir + " cannot be used (" + withFile(failure)
+                        + "); check its permissions and the disk",
+                failure);
     }
 
     /** Returns the reason without the name of the file. */

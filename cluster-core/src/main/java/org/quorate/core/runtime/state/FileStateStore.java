@@ -104,11 +104,7 @@ public final class FileStateStore implements StateStore {
         } catch (FileAlreadyExistsException notADirectory) {
             throw unusable(directory, "is not a directory", "choose another path", notADirectory);
         } catch (IOException refused) {
-            throw unusable(
-                    directory,
-                    "cannot be used (" + FileProblem.withFile(refused) + ")",
-                    "check its permissions and the disk",
-                    refused);
+            throw FileProblem.unusable(directory, refused);
         }
     }
 
