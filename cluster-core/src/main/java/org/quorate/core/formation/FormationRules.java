@@ -19,6 +19,9 @@ import org.quorate.core.reconfig.ChangeRules;
 
 /** What a cluster made by formation allows in a change of its configuration. Thread-safe. */
 public final class FormationRules implements ChangeRules {
+    private static final String DEVICE = "quorum device";
+    private static final String INSTEAD_OF_DEVICE = "run three replicas instead";
+
     private final int size;
     private final Supplier<NodeState> state;
     private volatile int floor;
@@ -45,6 +48,11 @@ public final class FormationRules implements ChangeRules {
         return new ClusterException(ClusterException.Code.REFUSED, message(what, why));
     }
 
+    /** Returns the error for setting up a quorum device, which is refused before there is an edit to check. */
+    public static ClusterException deviceRefusal() {
+        return refusal(DEVICE, INSTEAD_OF_DEVICE);
+    }
+
     private static String message(String what, String why) {
         return "a cluster made by formation has no " + what + ": " + why;
     }
@@ -65,7 +73,7 @@ public final class FormationRules implements ChangeRules {
             return refused("votes to change", "each replica has one; change the number of replicas instead");
         if (edit instanceof ConfEdit.TwoNode on && on.on())
             return refused("two-node mode", "both halves would go on after a split; run three replicas instead");
-        if (edit instanceof ConfEdit.AddDevice) return refused("quorum device", "run three replicas instead");
+        if (edit instanceof ConfEdit.AddDevice) return refused(DEVICE, INSTEAD_OF_DEVICE);
         return Optional.empty();
     }
 

@@ -147,7 +147,7 @@ final class MemberServices implements AutoCloseable {
 
     /** Throws if the cluster was made by formation. */
     void checkTakesDevice() {
-        if (formed.isPresent()) throw FormationRules.refusal("quorum device", "run three replicas instead");
+        if (formed.isPresent()) throw FormationRules.deviceRefusal();
     }
 
     JoinInfo joinInfo() {
