@@ -25,6 +25,7 @@ import org.quorate.core.formation.engine.ListedNode;
 import org.quorate.core.formation.engine.Standing;
 import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.client.JoinClient;
+import org.quorate.core.join.client.JoinListener;
 import org.quorate.core.join.client.JoinOptions;
 import org.quorate.core.join.client.JoinResult;
 import org.quorate.core.join.wire.Presence;
@@ -118,7 +119,14 @@ final class ReplicaFiles implements AutoCloseable {
 
     /** Clears away what a failed creation or join has left. Returns whether that was complete after all. */
     private boolean settle() throws IOException {
-        if (NodeDirectory.at(dataDir).isJoinPending()) client().undoInterrupted();
+        return settle(directory, environment, (step, message) -> LOG.debug("{}: {}", dataDir, message));
+    }
+
+    /** Like {@link #settle()}, for a directory that has just been opened. Reports an undone join to {@code steps}. */
+    static boolean settle(ReplicaDirectory directory, NodeEnvironment environment, JoinListener steps)
+            throws IOException {
+        if (NodeDirectory.at(environment.dataDir()).isJoinPending())
+            JoinClients.create(environment, steps).undoInterrupted();
         directory.recover();
         return directory.phase() != FormationPhase.EMPTY;
     }

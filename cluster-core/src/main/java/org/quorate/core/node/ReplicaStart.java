@@ -168,11 +168,8 @@ final class ReplicaStart {
     private Optional<String> recover(ReplicaDirectory directory) throws IOException {
         FileFormat.check(
                 dataDir, List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS, NodeFiles.JOIN_KEY));
-        if (NodeDirectory.at(dataDir).isJoinPending())
-            JoinClients.create(environment, (step, message) -> LOG.warn("{}: {}", dataDir, message))
-                    .undoInterrupted();
-        directory.recover();
-        if (directory.phase() == FormationPhase.EMPTY) return Optional.empty();
+        if (!ReplicaFiles.settle(directory, environment, (step, message) -> LOG.warn("{}: {}", dataDir, message)))
+            return Optional.empty();
         StoredNode stored = StoredNode.read(NodeDirectory.at(dataDir), environment.host());
         environment.checkName(stored.name());
         String cluster = stored.config().clusterName();
