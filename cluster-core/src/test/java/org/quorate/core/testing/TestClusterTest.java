@@ -44,6 +44,21 @@ class TestClusterTest {
     }
 
     @Test
+    void separatesAfterAKillAndKeepsThePartitionAtARestart() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            cluster.kill(1);
+            cluster.partition(3);
+            assertThat(cluster.nodes()).noneMatch(ClusterManager::isQuorate);
+
+            cluster.restart(1);
+            assertThat(cluster.node(1).view().members())
+                    .extracting(Member::id)
+                    .containsExactly(NodeId.of(1), NodeId.of(2));
+            assertThat(cluster.node(3).isQuorate()).isFalse();
+        }
+    }
+
+    @Test
     void deliversMessagesAndPassesSettingsOn() {
         CompletableFuture<String> received = new CompletableFuture<>();
         CompletableFuture<Void> joined = new CompletableFuture<>();

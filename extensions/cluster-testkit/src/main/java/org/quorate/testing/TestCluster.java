@@ -121,7 +121,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Separates these nodes from all others. They still reach each other. */
     public void partition(int... numbers) {
-        int side = sides.values().stream().mapToInt(Integer::intValue).max().orElse(0) + 1;
+        int side = sides.values().stream().reduce(0, Math::max) + 1;
         for (int number : numbers) sides.put(node(number).self().id(), side);
         network.separate(sides);
         awaitViews();
@@ -145,9 +145,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a node again that was killed or closed. It is connected to the nodes that are not separated. Without a
-     * data directory, it has lost its replica of the {@link org.quorate.ClusterStore}, and receives another one from
-     * the others. If a majority of the nodes is killed at the same time, the store remains read-only.
+     * Starts a node again that was killed or closed. It is connected to the nodes that are not separated, even if it
+     * was separated itself; other nodes stay separated. Without a data directory, it has lost its replica of the
+     * {@link org.quorate.ClusterStore}, and receives another one from the others. If a majority of the nodes is killed
+     * at the same time, the store remains read-only.
      */
     public void restart(int number) {
         ClusterManager former = running.remove(number);
