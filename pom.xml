@@ -55,6 +55,9 @@
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.0</spring-boot4.version>
     <shedlock.version>6.10.0</shedlock.version>
+    <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
+    <hikaricp.version>6.3.3</hikaricp.version>
+    <postgresql.version>42.7.11</postgresql.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.6.3</axe.version>
     <junit.version>6.1.3</junit.version>
