@@ -1,0 +1,14 @@
+package com.example.invoices;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.scheduling.annotation.EnableScheduling;
+
+/** A service whose instances form a cluster. The settings are in {@code application.properties}. */
+@SpringBootApplication
+@EnableScheduling
+public class InvoicesApplication {
+    public static void main(String[] args) {
+        SpringApplication.run(InvoicesApplication.class, args);
+    }
+}
