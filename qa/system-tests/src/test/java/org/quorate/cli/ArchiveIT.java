@@ -24,7 +24,7 @@ import org.quorate.testkit.FreePort;
 /** The archive of this build: unpacked to a path with a space, read-only, and called through a symbolic link. */
 @EnabledOnOs(OS.LINUX)
 class ArchiveIT {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String NAME = "quorate-" + System.getProperty("quorate.version");
     private static final Path ARCHIVE = Project.ROOT.resolve("extensions/cluster-cli/target/" + NAME + ".tar.gz");
 

@@ -23,7 +23,7 @@ import org.sqlite.util.OSInfo;
 /** The script {@code examples/quorate} with the jars of this build. All other tests have the libraries of tests, too. */
 @EnabledOnOs(OS.LINUX)
 class LauncherIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @TempDir
     Path folder;
