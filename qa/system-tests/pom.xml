@@ -50,6 +50,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- so that its jar is made first; Spring itself runs only in other processes -->
+      <groupId>org.quorate</groupId>
+      <artifactId>quorate-spring-boot-starter</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
@@ -111,7 +123,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <test>LauncherIT,ArchiveIT</test>
+              <test>*IT</test>
               <systemPropertyVariables>
                 <quorate.version>${project.version}</quorate.version>
               </systemPropertyVariables>

@@ -1,0 +1,43 @@
+package com.example.invoices;
+
+import org.quorate.spring.RunOnce;
+import org.quorate.spring.RunOnceContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** A job for each second, which reports its runs. The monotonic clock is the same in all processes of a machine. */
+@Configuration
+class Ticker {
+    private static final Logger log = LoggerFactory.getLogger(Ticker.class);
+
+    /** Adds to each line of the log when the scheduler fired, which is before the starter sees the tick. */
+    @Bean
+    static TaskDecorator firingTime() {
+        log.info("clock {}", System.currentTimeMillis() - System.nanoTime() / 1_000_000);
+        return task -> () -> {
+            MDC.put("fired", Long.toString(System.currentTimeMillis()));
+            task.run();
+        };
+    }
+
+    @Scheduled(cron = "* * * * * *")
+    @RunOnce("tick")
+    public void tick() throws InterruptedException {
+        work("tick", RunOnceContext.scheduledTime().toEpochMilli(), 100);
+    }
+
+    static void work(String job, long scheduledMillis, long millis) throws InterruptedException {
+        long begin = System.nanoTime();
+        log.info("begin {} {} {}", job, begin, scheduledMillis);
+        try {
+            Thread.sleep(millis);
+        } finally {
+            log.info("end {} {}", job, System.nanoTime());
+        }
+    }
+}

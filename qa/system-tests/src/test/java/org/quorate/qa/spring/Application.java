@@ -1,0 +1,183 @@
+package org.quorate.qa.spring;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.quorate.qa.Project;
+
+/**
+ * A copy of a Maven project, which is built against the jars and poms of this build. They must have been packaged.
+ *
+ * <p>Maven gets a local repository in {@code target}. It has our modules, and links to all other groups of the user's
+ * repository. So Quorate is not installed there, and no library is downloaded twice.
+ */
+public final class Application {
+    private static final Path SOURCES = Project.ROOT.resolve("qa/system-tests/src/applications");
+    private static final Path WORK = Project.ROOT.resolve("qa/system-tests/target/spring");
+    private static final Path REPOSITORY = WORK.resolve("repository");
+    private static final List<String> MODULES = List.of(
+            "cluster-api",
+            "cluster-transport-knet",
+            "cluster-quorum",
+            "cluster-core",
+            "extensions/quorate-spring-boot-starter");
+
+    private final Path directory;
+
+    private Application(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Copies {@code examples/spring-boot} to a new directory. */
+    public static Application example(Path directory) throws IOException {
+        return new Application(directory).add(Project.EXAMPLES.resolve("spring-boot"));
+    }
+
+    /** Copies the example, with another parent, and adds jobs that write a {@link Report}. */
+    static Application probe(Path directory, String boot, String shedLock) throws IOException {
+        String dependencies = """
+                <dependency>
+                  <groupId>org.springframework.integration</groupId>
+                  <artifactId>spring-integration-core</artifactId>
+                </dependency>
+                <dependency>
+                  <groupId>net.javacrumbs.shedlock</groupId>
+                  <artifactId>shedlock-spring</artifactId>
+                  <version>%s</version>
+                </dependency>
+                </dependencies>""".formatted(shedLock);
+        return example(directory)
+                .add(SOURCES.resolve("probe"))
+                .edit("pom.xml", Pattern.quote("<version>" + ofBuild("spring-boot3.version")), "<version>" + boot)
+                .edit("pom.xml", "</dependencies>", dependencies);
+    }
+
+    /** Copies an application that has {@code cluster-core} and no starter. */
+    static Application core(Path directory) throws IOException {
+        return new Application(directory).add(SOURCES.resolve("core"));
+    }
+
+    /** Returns the text of the first element with this name in the project's pom. */
+    static String ofBuild(String element) throws IOException {
+        return Pattern.compile("<" + element + ">(.*?)<")
+                .matcher(Files.readString(Project.ROOT.resolve("pom.xml")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
+    private Application add(Path project) throws IOException {
+        try (Stream<Path> all = Files.walk(project)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                Path name = project.relativize(file);
+                if (!name.startsWith("target")) copy(file, directory.resolve(name));
+            }
+        }
+        return this;
+    }
+
+    /** Replaces all matches of {@code regex} in a file. There must be one at least. */
+    public Application edit(String file, String regex, String replacement) throws IOException {
+        String text = Files.readString(directory.resolve(file));
+        assertThat(text).containsPattern(regex);
+        Files.writeString(directory.resolve(file), text.replaceAll(regex, replacement));
+        return this;
+    }
+
+    /** Runs Maven, and returns the executable jar. */
+    public Path build() throws IOException, InterruptedException {
+        Files.createDirectories(WORK);
+        // Test classes run in several JVMs, and Maven 3.8 does not lock its repository.
+        try (FileChannel turn = FileChannel.open(WORK.resolve("lock"), CREATE, WRITE)) {
+            turn.lock();
+            linkLibraries();
+            addModules();
+            runMaven();
+        }
+        try (Stream<Path> made = Files.list(directory.resolve("target"))) {
+            return made.filter(each -> each.toString().endsWith(".jar"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** Returns the file names of the libraries in an executable jar. */
+    static List<String> libraries(Path jar) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream()
+                    .filter(entry -> entry.getName().matches("BOOT-INF/lib/.+"))
+                    .map(entry -> entry.getName().substring("BOOT-INF/lib/".length()))
+                    .toList();
+        }
+    }
+
+    private void runMaven() throws IOException, InterruptedException {
+        Path log = directory.resolve("maven.log");
+        ProcessBuilder maven = new ProcessBuilder(
+                        "mvn", "-B", "-ntp", "-Dmaven.repo.local=" + REPOSITORY, "-Dmaven.test.skip", "package")
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        maven.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC", String::concat);
+        Process process = maven.start();
+        try {
+            boolean isBuilt = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
+            assertThat(isBuilt).as("Maven succeeds:%n%s", Files.readString(log)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static void linkLibraries() throws IOException {
+        Path users =
+                Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+        link(users, REPOSITORY, "org");
+        link(users.resolve("org"), REPOSITORY.resolve("org"), "quorate");
+    }
+
+    private static void link(Path groups, Path links, String except) throws IOException {
+        Files.createDirectories(links);
+        try (Stream<Path> all = Files.list(groups)) {
+            for (Path group : all.filter(each -> !each.endsWith(except)).toList()) {
+                Path link = links.resolve(group.getFileName());
+                if (!Files.exists(link, NOFOLLOW_LINKS)) Files.createSymbolicLink(link, group);
+            }
+        }
+    }
+
+    private static void addModules() throws IOException {
+        String version = ofBuild("version");
+        copy(Project.ROOT.resolve("pom.xml"), place("quorate-parent", version, ".pom"));
+        for (String each : MODULES) {
+            Path module = Project.ROOT.resolve(each);
+            String name = module.getFileName().toString();
+            Path jar = module.resolve("target/" + name + "-" + version + ".jar");
+            assertThat(jar).as("the result of 'mvn -DskipTests package'").exists();
+            copy(module.resolve("pom.xml"), place(name, version, ".pom"));
+            copy(jar, place(name, version, ".jar"));
+        }
+    }
+
+    private static Path place(String artifact, String version, String suffix) {
+        return REPOSITORY.resolve(Path.of("org/quorate", artifact, version, artifact + "-" + version + suffix));
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.createDirectories(to.getParent());
+        Files.copy(from, to, REPLACE_EXISTING);
+    }
+}

@@ -1,0 +1,158 @@
+package org.quorate.qa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the jobs of {@code src/applications/probe} have logged. Milliseconds are those of an instance's own wall
+ * clock. Nanoseconds are those of the monotonic clock, which all instances share.
+ */
+final class Report {
+    static final String TICK = "tick";
+    /** How early a run may be. */
+    private static final long TOLERANCE_MILLIS = 100;
+
+    private static final Pattern LINE = Pattern.compile("(\\S+) fired=(\\d+) \\w+ \\w+ (.*)");
+    private static final Pattern CLOCK = Pattern.compile("clock (-?\\d+)");
+    private static final Pattern BEGIN = Pattern.compile("begin (\\w+) (-?\\d+) (\\d+)");
+    private static final Pattern END = Pattern.compile("end (\\w+) (-?\\d+)");
+    private static final Pattern SKIP =
+            Pattern.compile("skipped tick: (not due|running elsewhere|no quorum|undecided).*");
+
+    /** The seconds that one firing of the scheduler may stand for. There are several if the machine was slow. */
+    record Seconds(long first, long last) {
+        boolean contains(long second) {
+            return first <= second && second <= last;
+        }
+    }
+
+    /** A run that has not ended, or whose process was killed, ends when it begins. */
+    record Run(String node, String job, Seconds seconds, long scheduledMillis, long beginNanos, long endNanos) {
+        Run endedAt(long nanos) {
+            return new Run(node, job, seconds, scheduledMillis, beginNanos, nanos);
+        }
+    }
+
+    record Skip(String node, Seconds seconds, String reason) {}
+
+    private final List<Run> runs = new ArrayList<>();
+    private final List<Skip> skips = new ArrayList<>();
+    private final Map<String, Long> clocks = new HashMap<>();
+    private final Set<String> nodes;
+
+    Report(Map<String, List<String>> logs) {
+        nodes = logs.keySet();
+        logs.forEach(this::read);
+        runs.sort(Comparator.comparingLong(Run::beginNanos));
+    }
+
+    private void read(String node, List<String> lines) {
+        Map<String, Integer> lastRuns = new HashMap<>();
+        for (String text : lines) {
+            Matcher line = LINE.matcher(text);
+            if (!line.matches()) continue;
+            long millis = OffsetDateTime.parse(line.group(1)).toInstant().toEpochMilli();
+            Seconds seconds = new Seconds(Long.parseLong(line.group(2)) / 1000, (millis + TOLERANCE_MILLIS) / 1000);
+            Matcher event = CLOCK.matcher(line.group(3));
+            if (event.matches()) clocks.put(node, Long.parseLong(event.group(1)));
+            else if (event.usePattern(SKIP).matches()) skips.add(new Skip(node, seconds, event.group(1)));
+            else if (event.usePattern(BEGIN).matches()) {
+                long nanos = Long.parseLong(event.group(2));
+                lastRuns.put(event.group(1), runs.size());
+                runs.add(new Run(node, event.group(1), seconds, Long.parseLong(event.group(3)), nanos, nanos));
+            } else if (event.usePattern(END).matches()) {
+                int last = lastRuns.get(event.group(1));
+                runs.set(last, runs.get(last).endedAt(Long.parseLong(event.group(2))));
+            }
+        }
+    }
+
+    /** Returns the runs of a job on all instances, in the order in which they began. */
+    List<Run> runs(String job) {
+        return runs.stream().filter(run -> run.job().equals(job)).toList();
+    }
+
+    Run last(String job) {
+        List<Run> all = runs(job);
+        return all.get(all.size() - 1);
+    }
+
+    /** Counts the ticks that an instance has skipped for this reason. */
+    long skips(String node, String reason) {
+        return skips.stream()
+                .filter(skip -> skip.node().equals(node) && skip.reason().equals(reason))
+                .count();
+    }
+
+    /** Returns the difference between an instance's wall clock and the monotonic clock. */
+    long clockMillis(String node) {
+        return clocks.get(node);
+    }
+
+    void assertNoOverlap(String job) {
+        List<Run> all = runs(job);
+        assertThat(all).isNotEmpty();
+        for (int i = 1; i < all.size(); i++)
+            assertThat(all.get(i).beginNanos())
+                    .as("%s begins after the end of %s", all.get(i), all.get(i - 1))
+                    .isGreaterThan(all.get(i - 1).endNanos());
+    }
+
+    /** Asserts that each run has a second of its own: first by the clocks alone, then as the starter names it. */
+    void assertNoTickTwice() {
+        long taken = Long.MIN_VALUE;
+        for (Run run : runs(TICK)) {
+            taken = Math.max(taken + 1, run.seconds().first());
+            assertThat(run.seconds().contains(taken))
+                    .as("%s repeats a second", run)
+                    .isTrue();
+            assertThat(run.seconds().contains(run.scheduledMillis() / 1000))
+                    .as("%s has the right scheduled time", run)
+                    .isTrue();
+        }
+        assertThat(runs(TICK)).extracting(Run::scheduledMillis).doesNotHaveDuplicates();
+        assertNoOverlap(TICK);
+    }
+
+    /** Returns the number of seconds from the first tick to the last, inclusive. */
+    long instants() {
+        return (last(TICK).scheduledMillis() - runs(TICK).get(0).scheduledMillis()) / 1000 + 1;
+    }
+
+    /** Counts the seconds in which no instance ran the job, by the reasons of all instances. */
+    Map<String, Integer> skippedInstants() {
+        Set<Long> ran =
+                runs(TICK).stream().map(run -> run.scheduledMillis() / 1000).collect(Collectors.toSet());
+        long last = last(TICK).scheduledMillis() / 1000;
+        Map<String, Integer> counts = new TreeMap<>();
+        for (long second = last - instants() + 1; second < last; second++)
+            if (!ran.contains(second)) counts.merge(reasons(second), 1, Integer::sum);
+        return counts;
+    }
+
+    private String reasons(long second) {
+        return nodes.stream().map(node -> reason(node, second)).sorted().collect(Collectors.joining(", "));
+    }
+
+    private String reason(String node, long second) {
+        Stream<String> skipped = skips.stream()
+                .filter(skip -> skip.node().equals(node) && skip.seconds().contains(second))
+                .map(Skip::reason);
+        Stream<String> late = runs(TICK).stream()
+                .filter(run -> run.node().equals(node) && run.seconds().contains(second))
+                .map(run -> "ran late");
+        return Stream.concat(skipped, late).findFirst().orElse("silent");
+    }
+}

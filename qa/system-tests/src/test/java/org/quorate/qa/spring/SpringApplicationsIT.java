@@ -1,0 +1,43 @@
+package org.quorate.qa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.qa.spring.Instances.NAMES;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.qa.pods.RequiresPods;
+
+/** Applications that are built exactly as they are checked in. */
+@RequiresPods
+class SpringApplicationsIT {
+    @TempDir
+    Path project;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void theExampleRunsItsJobAloneForDevelopment() throws Exception {
+        try (Instances instances = new Instances(Application.example(project).build(), folder)) {
+            instances.start("laptop", "SPRING_PROFILES_ACTIVE=dev");
+
+            instances.awaitReady(List.of("laptop"));
+            instances.awaitLog("laptop", "sending invoices");
+        }
+    }
+
+    @Test
+    void theLibraryAloneFormsAClusterAndWritesOnTheOldestBoot() throws Exception {
+        Path jar = Application.core(project).build();
+        assertThat(Application.libraries(jar))
+                .contains("spring-boot-3.3.0.jar", "netty-transport-4.1.110.Final.jar", "sqlite-jdbc-3.45.3.0.jar");
+
+        try (Instances instances = new Instances(jar, folder)) {
+            for (String name : NAMES) instances.start(name);
+
+            for (String reader : NAMES) for (String writer : NAMES) instances.awaitLog(reader, "read: from " + writer);
+        }
+    }
+}
