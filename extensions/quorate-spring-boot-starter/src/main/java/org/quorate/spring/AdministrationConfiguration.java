@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
@@ -26,7 +26,7 @@ import org.springframework.context.annotation.Lazy;
 final class AdministrationConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(EmbeddedAgent.class)
-    @ConditionalOnProperty(name = "quorate.admin-socket.enabled", havingValue = "true")
+    @Conditional(SwitchedOn.AdminSocket.class)
     static final class AdminSocket {
         @Bean
         @Lazy(false)
@@ -42,7 +42,7 @@ final class AdministrationConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Console.class)
-    @ConditionalOnProperty(name = "quorate.console.enabled", havingValue = "true")
+    @Conditional(SwitchedOn.WebConsole.class)
     static final class WebConsole {
         private static final Logger LOG = LoggerFactory.getLogger(Console.class);
 

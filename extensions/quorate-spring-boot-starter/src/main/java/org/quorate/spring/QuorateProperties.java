@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The properties {@code quorate.*}. Editors show the descriptions below, so these are plain text. An empty text counts
- * as not set. Paths are texts, because Spring would look a path up on the class path first.
+ * as not set, which Boot allows only for boxed types. Paths are texts, because Spring would look a path up on the class path first.
  *
  * @param enabled Whether this application is a node. If not, there are no beans, and methods with RunOnce just run.
  * @param cluster Name of the cluster: 1 to 15 letters, digits and hyphens. Default: spring.application.name.
@@ -37,7 +37,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("quorate")
 record QuorateProperties(
-        @DefaultValue("true") boolean enabled,
+        @DefaultValue("true") Boolean enabled,
         @DefaultValue("") String cluster,
         @DefaultValue List<String> seeds,
         @Nullable Integer size,
@@ -45,8 +45,8 @@ record QuorateProperties(
         @DefaultValue("") String secretFile,
         @DefaultValue("") String alsoAccept,
         @DefaultValue("") String alsoAcceptFile,
-        @DefaultValue("false") boolean disposable,
-        @DefaultValue("false") boolean joinOnly,
+        @DefaultValue("false") Boolean disposable,
+        @DefaultValue("false") Boolean joinOnly,
         @Nullable Duration removeAfter,
         @Nullable Duration timeout,
         @DefaultValue("") String dataDir,
@@ -71,7 +71,7 @@ record QuorateProperties(
      *
      * @param requireQuorum Whether an instance without quorum refuses traffic, and its indicator is OUT_OF_SERVICE.
      */
-    record Health(@DefaultValue("false") boolean requireQuorum) {}
+    record Health(@DefaultValue("false") Boolean requireQuorum) {}
 
     /**
      * The properties {@code quorate.leader.*}.
@@ -92,7 +92,7 @@ record QuorateProperties(
      * @param privateKey PEM file with the certificate's unencrypted PKCS #8 key. Default: the certificate's file.
      */
     record Console(
-            @DefaultValue("false") boolean enabled,
+            @DefaultValue("false") Boolean enabled,
             @Nullable Integer port,
             @DefaultValue("") String address,
             @DefaultValue List<String> hostNames,
@@ -112,5 +112,5 @@ record QuorateProperties(
      * @param enabled Whether the command line reaches this node through its data directory. Needs
      *     org.quorate:cluster-agent.
      */
-    record AdminSocket(@DefaultValue("false") boolean enabled) {}
+    record AdminSocket(@DefaultValue("false") Boolean enabled) {}
 }

@@ -218,7 +218,7 @@ class BeansTest {
         alone.withPropertyValues(
                         "quorate.data-dir=" + directory,
                         "quorate.admin-socket.enabled=true",
-                        "quorate.console.enabled=true",
+                        "quorate.console.enabled=on",
                         "quorate.console.port=0")
                 .run(context -> {
                     URI link = context.getBean(Console.class).loginLink(Role.ADMIN);

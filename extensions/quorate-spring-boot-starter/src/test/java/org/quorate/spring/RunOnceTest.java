@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.StoreEntry;
 import org.quorate.testing.TestCluster;
 import org.springframework.aop.framework.ProxyFactory;
@@ -82,6 +83,22 @@ class RunOnceTest {
 
         assertThat(runs.all).contains("plain");
         assertThatThrownBy(RunOnceContext::lease).hasMessageContaining("findLease");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "yes", "on", "1"})
+    void onlyFalseSwitchesTheStarterOff(String value) {
+        on(1, EachSecond.class)
+                .withPropertyValues("quorate.enabled=" + value)
+                .run(context -> assertThat(context).hasSingleBean(RunOncePostProcessor.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ture", "disabled"})
+    void refusesASwitchThatIsNeitherOnNorOff(String value) {
+        on(1, EachSecond.class)
+                .withPropertyValues("quorate.enabled=" + value)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("quorate.enabled"));
     }
 
     interface Task {

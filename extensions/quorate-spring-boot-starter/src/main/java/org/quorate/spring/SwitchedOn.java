@@ -1,0 +1,47 @@
+package org.quorate.spring;
+
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * Reads a switch as a boolean, and fails the start if it is none. Boot's own condition compares texts, so it takes
+ * {@code yes}, an empty value or a typo for off, and each instance would then run every job.
+ */
+abstract class SwitchedOn extends SpringBootCondition {
+    static final class Starter extends SwitchedOn {
+        Starter() {
+            super("quorate.enabled", true);
+        }
+    }
+
+    static final class AdminSocket extends SwitchedOn {
+        AdminSocket() {
+            super("quorate.admin-socket.enabled", false);
+        }
+    }
+
+    static final class WebConsole extends SwitchedOn {
+        WebConsole() {
+            super("quorate.console.enabled", false);
+        }
+    }
+
+    private final String property;
+    private final boolean byDefault;
+
+    private SwitchedOn(String property, boolean byDefault) {
+        this.property = property;
+        this.byDefault = byDefault;
+    }
+
+    @Override
+    public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        boolean isOn = Binder.get(context.getEnvironment())
+                .bind(property, Boolean.class)
+                .orElse(byDefault);
+        return new ConditionOutcome(isOn, property + " is " + isOn);
+    }
+}
