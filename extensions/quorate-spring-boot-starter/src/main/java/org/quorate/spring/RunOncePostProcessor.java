@@ -67,9 +67,11 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
         if (bean instanceof AopInfrastructureBean || !AnnotationUtils.isCandidateClass(type, RunOnce.class))
             return bean;
         Map<Method, RunOnceJob> jobs = new HashMap<>();
+        // the search may yield a bridge method, and a call resolves to the method behind it
         MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<RunOnce>)
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class))
-                .forEach((method, annotation) -> jobs.put(method, job(beanName, type, method, annotation)));
+                .forEach((method, annotation) -> jobs.put(
+                        AopUtils.getMostSpecificMethod(method, type), job(beanName, type, method, annotation)));
         if (jobs.isEmpty()) return bean;
 
         MethodInterceptor advice = call -> {

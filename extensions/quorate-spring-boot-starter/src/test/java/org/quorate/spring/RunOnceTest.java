@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +20,7 @@ import org.quorate.StoreEntry;
 import org.quorate.testing.TestCluster;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -99,6 +101,60 @@ class RunOnceTest {
         on(1, EachSecond.class)
                 .withPropertyValues("quorate.enabled=" + value)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("quorate.enabled"));
+    }
+
+    abstract static class Hidden {
+        @Scheduled(fixedRateString = "1d")
+        @RunOnce
+        public int run() {
+            return 1;
+        }
+    }
+
+    /** The compiler adds a bridge to the inherited method. */
+    public static class Inherited extends Hidden {}
+
+    static class Generic implements Supplier<Integer> {
+        @Override
+        @Scheduled(fixedRateString = "1d")
+        @RunOnce
+        public Integer get() {
+            return 1;
+        }
+    }
+
+    @Test
+    void aMethodBehindABridgeRunsOnce() {
+        Applications.on(cluster.node(1))
+                .withBean("inherited", Inherited.class)
+                .withBean("generic", Generic.class)
+                .run(context -> {
+                    Inherited inherited = context.getBean(Inherited.class);
+                    assertThat(inherited.run()).isEqualTo(1);
+                    assertThat(inherited.run()).isZero();
+                    Supplier<Integer> generic = context.getBean(Generic.class);
+                    assertThat(generic.get()).isEqualTo(1);
+                    assertThat(generic.get()).isNull();
+                });
+    }
+
+    @Configuration
+    static class Application {
+        @Scheduled(fixedRateString = "1d")
+        @RunOnce("in-configuration")
+        int run() {
+            return 1;
+        }
+    }
+
+    @Test
+    void aMethodOfAConfigurationClassRunsOnce() {
+        Applications.on(cluster.node(1))
+                .withUserConfiguration(Application.class)
+                .run(context -> {
+                    assertThat(context.getBean(Application.class).run()).isEqualTo(1);
+                    assertThat(context.getBean(Application.class).run()).isZero();
+                });
     }
 
     interface Task {
