@@ -26,7 +26,8 @@ import java.lang.annotation.Target;
  *
  * <p>The method needs exactly one {@code Scheduled} that repeats, and has to finish its work before it returns. Neither
  * it nor its class may be final, and it may be neither private nor static. Otherwise the application fails to start.
- * A call by another bean counts as a tick: if it is skipped, it returns null or zero. With {@code quorate.enabled=false},
+ * A call by another bean counts as a tick: if it is skipped, it returns null or zero. A call from within the same bean is not
+ * intercepted, and always runs. With {@code quorate.enabled=false},
  * the annotation has no effect.
  */
 @Documented

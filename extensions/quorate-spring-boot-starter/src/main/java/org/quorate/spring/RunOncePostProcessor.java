@@ -12,11 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -32,6 +35,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -39,7 +43,10 @@ import org.springframework.util.function.SingletonSupplier;
  * work: they would run on every instance.
  */
 final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
+    private static final Logger LOG = LoggerFactory.getLogger(RunOnce.class);
+
     private final EmbeddedValueResolver resolver;
+    private final BooleanSupplier isSchedulingEnabled;
     private final Supplier<ClusterManager> node;
     private final Supplier<Clock> clock;
     /** The bean and method of each job's name. */
@@ -47,6 +54,8 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
 
     RunOncePostProcessor(ConfigurableListableBeanFactory beans) {
         this.resolver = new EmbeddedValueResolver(beans);
+        this.isSchedulingEnabled =
+                () -> beans.containsLocalBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
         this.node = SingletonSupplier.of(() -> beans.getBean(ClusterManager.class))::obtain;
         this.clock = () ->
                 beans.containsBean("quorateClock") ? beans.getBean("quorateClock", Clock.class) : Clock.systemUTC();
@@ -73,6 +82,9 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
                 .forEach((method, annotation) -> jobs.put(
                         AopUtils.getMostSpecificMethod(method, type), job(beanName, type, method, annotation)));
         if (jobs.isEmpty()) return bean;
+        if (!isSchedulingEnabled.getAsBoolean())
+            LOG.warn(
+                    "nothing schedules the @RunOnce methods of {}; add @EnableScheduling to the application", beanName);
 
         MethodInterceptor advice = call -> {
             RunOnceJob job = jobs.get(AopUtils.getMostSpecificMethod(call.getMethod(), type));

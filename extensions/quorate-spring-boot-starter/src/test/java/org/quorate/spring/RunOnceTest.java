@@ -13,6 +13,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,8 @@ import org.quorate.StoreEntry;
 import org.quorate.testing.TestCluster;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -155,6 +158,13 @@ class RunOnceTest {
                     assertThat(context.getBean(Application.class).run()).isEqualTo(1);
                     assertThat(context.getBean(Application.class).run()).isZero();
                 });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsIfSchedulingIsNotEnabled(CapturedOutput log) {
+        on(1, EachSecond.class).run(context -> assertThat(log).doesNotContain("add @EnableScheduling"));
+        on(1, Daily.class).run(context -> assertThat(log).contains("add @EnableScheduling"));
     }
 
     interface Task {
