@@ -48,7 +48,6 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
     private final EmbeddedValueResolver resolver;
     private final BooleanSupplier isSchedulingEnabled;
     private final Supplier<ClusterManager> node;
-    private final Supplier<Clock> clock;
     /** The bean and method of each job's name. */
     private final Map<String, String> owners = new ConcurrentHashMap<>();
 
@@ -57,8 +56,6 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
         this.isSchedulingEnabled =
                 () -> beans.containsLocalBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
         this.node = SingletonSupplier.of(() -> beans.getBean(ClusterManager.class))::obtain;
-        this.clock = () ->
-                beans.containsBean("quorateClock") ? beans.getBean("quorateClock", Clock.class) : Clock.systemUTC();
     }
 
     /**
@@ -112,8 +109,8 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
             if (scheduled.size() != 1)
                 throw new IllegalArgumentException("it needs exactly one @Scheduled, but has " + scheduled.size());
             String name = annotation.value().isEmpty() ? owner : resolve(annotation.value());
-            RunOnceJob job =
-                    new RunOnceJob(name, Schedule.of(scheduled.iterator().next(), this::resolve), node, clock.get());
+            RunOnceJob job = new RunOnceJob(
+                    name, Schedule.of(scheduled.iterator().next(), this::resolve), node, Clock.systemUTC());
             String other = owners.putIfAbsent(name, owner);
             if (other != null && !other.equals(owner))
                 throw new IllegalArgumentException(
