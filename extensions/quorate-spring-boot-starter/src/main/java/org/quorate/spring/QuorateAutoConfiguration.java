@@ -1,7 +1,7 @@
 package org.quorate.spring;
 
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executor;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
@@ -86,14 +86,14 @@ public final class QuorateAutoConfiguration {
         return () -> listeners.orderedStream().forEach(node::addListener);
     }
 
-    /** A scheduler may wait for its jobs until it is destroyed, and they need the node so long. */
+    /** A scheduler or an executor may wait for its jobs until it is destroyed, and they need the node so long. */
     @Bean
     SmartInitializingSingleton quorateShutdownOrder(ConfigurableListableBeanFactory beans) {
         return () -> {
             for (String node : beans.getBeanNamesForType(ClusterManager.class, false, false))
-                for (Class<?> type : List.of(TaskScheduler.class, ScheduledExecutorService.class))
-                    for (String scheduler : beans.getBeanNamesForType(type, false, false))
-                        beans.registerDependentBean(node, scheduler);
+                for (Class<?> type : List.of(TaskScheduler.class, Executor.class))
+                    for (String worker : beans.getBeanNamesForType(type, false, false))
+                        beans.registerDependentBean(node, worker);
         };
     }
 }

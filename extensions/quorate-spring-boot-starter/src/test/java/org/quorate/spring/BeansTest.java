@@ -34,6 +34,7 @@ import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** The node as a bean, and the beans around it. */
@@ -179,6 +180,22 @@ class BeansTest {
         AtomicReference<ClusterManager> node = new AtomicReference<>();
         CompletableFuture<Boolean> wasQuorate = new CompletableFuture<>();
         alone.withBean(ThreadPoolTaskScheduler.class, () -> new ThreadPoolTaskScheduler() {
+                    @Override
+                    public void destroy() {
+                        wasQuorate.complete(node.get().isQuorate());
+                        super.destroy();
+                    }
+                })
+                .run(context -> node.set(context.getBean(ClusterManager.class)));
+
+        assertThat(wasQuorate).isCompletedWithValue(true);
+    }
+
+    @Test
+    void theNodeOutlivesTheExecutorOfAsynchronousJobs() {
+        AtomicReference<ClusterManager> node = new AtomicReference<>();
+        CompletableFuture<Boolean> wasQuorate = new CompletableFuture<>();
+        alone.withBean(ThreadPoolTaskExecutor.class, () -> new ThreadPoolTaskExecutor() {
                     @Override
                     public void destroy() {
                         wasQuorate.complete(node.get().isQuorate());
