@@ -39,7 +39,7 @@ import org.springframework.util.ClassUtils;
         })
 @Conditional(SwitchedOn.Starter.class)
 @EnableConfigurationProperties(QuorateProperties.class)
-@Import({HealthConfiguration.class, ActuatorConfiguration.class, AdministrationConfiguration.class})
+@Import({HealthConfiguration.class, MetricsConfiguration.class, AdministrationConfiguration.class})
 public final class QuorateAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(QuorateAutoConfiguration.class);
 

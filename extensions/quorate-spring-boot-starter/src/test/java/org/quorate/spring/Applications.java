@@ -18,7 +18,9 @@ final class Applications {
     static ApplicationContextRunner with(String... properties) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
-                        QuorateAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class))
+                        QuorateAutoConfiguration.class,
+                        QuorateSecretsAutoConfiguration.class,
+                        ApplicationAvailabilityAutoConfiguration.class))
                 .withPropertyValues(properties);
     }
 

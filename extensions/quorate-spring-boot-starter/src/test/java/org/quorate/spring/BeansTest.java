@@ -248,21 +248,20 @@ class BeansTest {
 
     @Test
     void hidesTheSecretWhereverItStands() {
-        alone.run(plain -> Applications.on(plain.getBean(ClusterManager.class), "quorate.secret=" + SECRET)
-                .run(context -> {
-                    SanitizingFunction hide = context.getBean(SanitizingFunction.class);
+        Applications.with("quorate.enabled=false", "quorate.secret=" + SECRET).run(context -> {
+            SanitizingFunction hide = context.getBean(SanitizingFunction.class);
 
-                    assertThat(List.of(
-                                    new SanitizableData(null, "ORDERS_KEY", SECRET),
-                                    new SanitizableData(null, "sun.java.command", "app.jar --quorate.secret=" + SECRET),
-                                    new SanitizableData(null, "QUORATE_SECRET", "one that is overridden"),
-                                    new SanitizableData(null, "quorate.alsoAccept", "another")))
-                            .allSatisfy(each ->
-                                    assertThat(hide.apply(each).getValue()).isEqualTo(SanitizableData.SANITIZED_VALUE));
-                    assertThat(hide.apply(new SanitizableData(null, "quorate.secret-file", "/run/secret"))
-                                    .getValue())
-                            .isEqualTo("/run/secret");
-                }));
+            assertThat(List.of(
+                            new SanitizableData(null, "ORDERS_KEY", SECRET),
+                            new SanitizableData(null, "sun.java.command", "app.jar --quorate.secret=" + SECRET),
+                            new SanitizableData(null, "QUORATE_SECRET", "one that is overridden"),
+                            new SanitizableData(null, "quorate.alsoAccept", "another")))
+                    .allSatisfy(
+                            each -> assertThat(hide.apply(each).getValue()).isEqualTo(SanitizableData.SANITIZED_VALUE));
+            assertThat(hide.apply(new SanitizableData(null, "quorate.secret-file", "/run/secret"))
+                            .getValue())
+                    .isEqualTo("/run/secret");
+        });
     }
 
     private static int freePort() throws IOException {
