@@ -12,6 +12,7 @@ import org.quorate.agent.EmbeddedAgent;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.console.Console;
 import org.quorate.console.Role;
+import org.quorate.spring.internal.SwitchedOn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

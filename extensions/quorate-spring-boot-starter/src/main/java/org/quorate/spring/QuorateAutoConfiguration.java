@@ -6,6 +6,7 @@ import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.LockService;
+import org.quorate.spring.internal.SwitchedOn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;

@@ -2,15 +2,16 @@ package org.quorate.spring.integration;
 
 import java.util.List;
 import org.quorate.ClusterManager;
+import org.quorate.spring.internal.SwitchedOn;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -21,7 +22,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration(afterName = "org.quorate.spring.QuorateAutoConfiguration")
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnBean(ClusterManager.class)
-@ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)
+@Conditional(SwitchedOn.Starter.class)
 public final class QuorateIntegrationAutoConfiguration {
     private static final String ROLES = "quorate.leader.roles";
 

@@ -1,4 +1,4 @@
-package org.quorate.spring;
+package org.quorate.spring.internal;
 
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -10,20 +10,20 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * Reads a switch as a boolean, and fails the start if it is none. Boot's own condition compares texts, so it takes
  * {@code yes}, an empty value or a typo for off, and each instance would then run every job.
  */
-abstract class SwitchedOn extends SpringBootCondition {
-    static final class Starter extends SwitchedOn {
+public abstract class SwitchedOn extends SpringBootCondition {
+    public static final class Starter extends SwitchedOn {
         Starter() {
             super("quorate.enabled", true);
         }
     }
 
-    static final class AdminSocket extends SwitchedOn {
+    public static final class AdminSocket extends SwitchedOn {
         AdminSocket() {
             super("quorate.admin-socket.enabled", false);
         }
     }
 
-    static final class WebConsole extends SwitchedOn {
+    public static final class WebConsole extends SwitchedOn {
         WebConsole() {
             super("quorate.console.enabled", false);
         }
