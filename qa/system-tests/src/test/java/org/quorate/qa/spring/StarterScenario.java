@@ -110,6 +110,7 @@ abstract class StarterScenario {
         // These are the ticks that a lock alone would have run again.
         instances.await("late instances have found ticks done", () -> {
             Report report = instances.report();
+            if (!report.runs(TICK).isEmpty()) report.assertNoTickTwice();
             return NAMES.stream()
                             .mapToLong(name -> report.skips(name, "not due"))
                             .sum()
