@@ -40,6 +40,10 @@ final class Report {
 
     /** A run that has not ended, or whose process was killed, ends when it begins. */
     record Run(String node, String job, Seconds seconds, long scheduledMillis, long beginNanos, long endNanos) {
+        boolean hasEnded() {
+            return endNanos != beginNanos;
+        }
+
         Run endedAt(long nanos) {
             return new Run(node, job, seconds, scheduledMillis, beginNanos, nanos);
         }

@@ -78,7 +78,7 @@ class RunOnceSoakTest {
         int runner = NAMES.indexOf(instances.report().last(TICK).node());
         int distance = fault == Fault.KILL_RUNNER || fault == Fault.ISOLATE_RUNNER ? 0 : 1 + random.nextInt(2);
         String victim = NAMES.get((runner + distance) % NAMES.size());
-        // Half of the faults strike as a run begins, when its instance holds the lock.
+        // Half of the faults follow the beginning of a run closely.
         if (random.nextBoolean()) awaitTick(instances);
         System.out.println("second " + instances.report().instants() + ": " + fault + " " + victim);
         if (fault == Fault.KILL_RUNNER || fault == Fault.KILL_OTHER) {
@@ -117,7 +117,7 @@ class RunOnceSoakTest {
                         .count());
         System.out.println("runs that a kill cut short: "
                 + runs.subList(0, runs.size() - 1).stream()
-                        .filter(run -> run.endNanos() == run.beginNanos())
+                        .filter(run -> !run.hasEnded())
                         .count());
         System.out.println("skipped: " + (report.instants() - runs.size())
                 + ", by the reasons of the three instances (silent: down, starting or paused)");

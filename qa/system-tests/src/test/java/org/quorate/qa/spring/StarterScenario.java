@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.qa.spring.Instances.NAMES;
 import static org.quorate.qa.spring.Report.TICK;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,7 +157,7 @@ abstract class StarterScenario {
         assertThat(report.runs(ROLE))
                 .filteredOn(term -> term.node().equals(alone))
                 .as("revoked")
-                .allMatch(term -> term.endNanos() > term.beginNanos());
+                .allMatch(Run::hasEnded);
         report.assertNoOverlap(ROLE);
         report.assertNoTickTwice();
         assertThat(instances.actuator(alone, "health/liveness")).contains("\"status\":\"UP\"");
@@ -166,11 +167,16 @@ abstract class StarterScenario {
 
     @Test
     @Order(4)
-    void noTickRunsTwiceWhenItsInstanceIsKilled() {
+    void aRunWhoseInstanceIsKilledIsNotRepeated() throws IOException {
         instances.pods.heal();
         instances.awaitReady(NAMES);
 
-        instances.pods.kill(instances.report().last(TICK).node());
+        for (String name : NAMES) Files.createFile(hold(name));
+        instances.await("a run is held", () -> !instances.report().last(TICK).hasEnded());
+        Run held = instances.report().last(TICK);
+        for (String name : NAMES) if (!name.equals(held.node())) Files.delete(hold(name));
+
+        instances.pods.kill(held.node());
         awaitTicksAfter(System.nanoTime());
 
         instances.report().assertNoTickTwice();
@@ -195,6 +201,11 @@ abstract class StarterScenario {
         // The start itself would wait for five minutes.
         assertThat(first.awaitExit(Duration.ofSeconds(25))).isEqualTo(128 + 15);
         assertThat(instances.log("first")).doesNotContain("Started Invoices", instances.secret);
+    }
+
+    /** While this file exists, no run of that instance ends. */
+    private Path hold(String name) {
+        return instances.pods.volume(name).resolve("hold");
     }
 
     private void awaitTicksAfter(long nanos) {

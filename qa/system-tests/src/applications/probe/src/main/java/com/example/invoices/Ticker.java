@@ -1,5 +1,7 @@
 package com.example.invoices;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.quorate.spring.RunOnce;
 import org.quorate.spring.RunOnceContext;
 import org.slf4j.Logger;
@@ -14,6 +16,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Configuration
 class Ticker {
     private static final Logger log = LoggerFactory.getLogger(Ticker.class);
+    /** No run ends while this file exists. */
+    private static final Path HOLD = Path.of("/run/volume/hold");
 
     /** Adds to each line of the log when the scheduler fired, which is before the starter sees the tick. */
     @Bean
@@ -35,7 +39,8 @@ class Ticker {
         long begin = System.nanoTime();
         log.info("begin {} {} {}", job, begin, scheduledMillis);
         try {
-            Thread.sleep(millis);
+            do Thread.sleep(millis);
+            while (Files.exists(HOLD));
         } finally {
             log.info("end {} {}", job, System.nanoTime());
         }
