@@ -2,7 +2,10 @@ package org.quorate.core.store.replica;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,7 +21,7 @@ import org.quorate.engine.BrokenInvariantException;
 /**
  * What the members of a view conclude from its messages: with which log the epoch starts, which entries follow, and
  * which are committed. All members receive the same messages in the same order, so they conclude the same without
- * further messages.
+ * further messages. In a {@linkplain DirectPath direct view}, each learns of entries and commits at its own pace.
  */
 class Agreement {
     private final ViewId view;
@@ -28,10 +31,17 @@ class Agreement {
 
     private final SortedMap<UUID, GroupMember> senders = new TreeMap<>();
 
+    /** What each replica has acknowledged beside the ring. */
+    private final Map<UUID, Long> acknowledged = new HashMap<>();
+    /** The replicas whose first report allows a direct view. */
+    private final Set<UUID> allowDirect = new HashSet<>();
+
     private @Nullable Report source;
     private Electorate electorate = Electorate.of(Electorate.NOBODY);
     /** Of the epoch's log; never falls. */
     private long length;
+
+    private long mostAcknowledged;
     /** Never falls, and is at most the length. */
     private long committed;
 
@@ -135,13 +145,73 @@ class Agreement {
         return true;
     }
 
+    /** Returns the length of the epoch's log, as far as this replica knows it. */
+    long length() {
+        return length;
+    }
+
+    /** The first report of this replica allows a direct view. */
+    void allowDirect(UUID replica) {
+        allowDirect.add(replica);
+    }
+
+    /** Whether the epoch has started, and every member has reported and allows a direct view. */
+    boolean mayBeDirect() {
+        return isStarted()
+                && allowDirect.size() == members.size()
+                && senders.values().stream().map(GroupMember::node).distinct().count() == members.size();
+    }
+
+    /** Whether the entry with this position continues the log. */
+    boolean isNext(long position) {
+        return position == length + 1;
+    }
+
+    /** Appends the entry to which the sequencer has given the next position. Acknowledgements can be ahead of it. */
+    void follow(LogEntry entry) {
+        length++;
+        electorate = electorate.after(length, entry);
+        if (length <= mostAcknowledged) advance();
+    }
+
+    /** The disk of a replica has the log of this epoch up to {@code position}; 0 if it does not have the epoch. */
+    void acknowledge(UUID replica, long position) {
+        if (position <= source().length() || position <= acknowledged.getOrDefault(replica, 0L)) return;
+        acknowledged.put(replica, position);
+        mostAcknowledged = Math.max(mostAcknowledged, position);
+        if (position > committed) advance();
+    }
+
+    /** Another replica knows that this position is committed. An entry of an earlier epoch proves nothing about this one. */
+    void commit(long position) {
+        long known = Math.min(position, length);
+        if (known <= committed || known <= source().length()) return;
+        committed = known;
+        electorate = electorate.committed(committed);
+        advance();
+    }
+
+    /** Overridden by tests, like the rules. */
+    Proposer newProposer(DirectLimits limits) {
+        return new Proposer(limits);
+    }
+
+    /** Overridden by tests, like the rules. */
+    Queries newQueries(Replica replica, Outlet outlet, List<NodeId> others) {
+        return new Queries(replica, this, outlet, others);
+    }
+
     /** Commits what a majority of the voters has on disk in this epoch. */
     private void advance() {
         if (!isStarted()) return;
         long last = committed;
+        long tooFar = length + 1;
         for (Report report : reports.values()) {
-            long position = report.length();
-            if (position > last && position <= length && isMajority(holders(position), electorate)) last = position;
+            long position =
+                    Math.min(length, Math.max(report.length(), acknowledged.getOrDefault(report.replica(), 0L)));
+            if (position <= last || position >= tooFar) continue;
+            if (isMajority(holders(position), electorate)) last = position;
+            else tooFar = position;
         }
         if (last == committed) return;
         if (last < committed || last > length)
@@ -181,7 +251,10 @@ class Agreement {
 
     /** Returns the replicas that have acknowledged the entry at {@code position} in this epoch. */
     Set<UUID> holders(long position) {
-        Set<UUID> holders = new TreeSet<>();
+        Set<UUID> holders = new HashSet<>();
+        acknowledged.forEach((replica, each) -> {
+            if (each >= position) holders.add(replica);
+        });
         for (Report report : reports.values())
             if (report.epoch().equals(view) && report.length() >= position) holders.add(report.replica());
         return holders;

@@ -89,6 +89,14 @@ final class OwnRequests {
         return requests;
     }
 
+    /** Returns the open requests after this number that were sent in this view, also those that have timed out. */
+    List<Request> sentIn(ViewId view, long afterNumber) {
+        List<Request> requests = new ArrayList<>();
+        for (Open open : sent.tailMap(afterNumber, false).values())
+            if (open.sentIn.equals(view)) requests.add(numbered(open));
+        return requests;
+    }
+
     private Request numbered(Open open) {
         if (open.request != null) return open.request;
         ReplicaInput.Submit from = open.submitted;

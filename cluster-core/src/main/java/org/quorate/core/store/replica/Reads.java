@@ -1,6 +1,7 @@
 package org.quorate.core.store.replica;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -14,7 +15,7 @@ import org.quorate.engine.Effects;
 
 /**
  * The callers who want to read everything that was committed before their call. Each waits for a barrier of the ring,
- * and then until the store serves.
+ * and then until the store serves. In a direct view, {@link Queries} decides instead.
  */
 final class Reads {
     private final NavigableSet<Caller> waiting = new TreeSet<>();
@@ -23,9 +24,42 @@ final class Reads {
     /** Those whose barrier was reached in this view. */
     private final Set<Caller> ready = new LinkedHashSet<>();
 
+    /** Those of a direct view for whom no query was sent yet. */
+    private final Set<Caller> unasked = new LinkedHashSet<>();
+
+    private boolean isDirect;
+
     void add(Caller caller, Effects<ReplicaEffect> out) {
         waiting.add(caller);
-        ask(caller, out);
+        if (isDirect) unasked.add(caller);
+        else ask(caller, out);
+    }
+
+    /** The view becomes direct. Commits no longer pass the ring, so a barrier proves nothing. */
+    void goDirect() {
+        isDirect = true;
+        behindBarrier.clear();
+        ready.clear();
+        unasked.addAll(waiting);
+    }
+
+    boolean hasUnasked() {
+        return !unasked.isEmpty();
+    }
+
+    List<Caller> takeUnasked() {
+        List<Caller> callers = List.copyOf(unasked);
+        unasked.clear();
+        return callers;
+    }
+
+    boolean isAnyWaiting(List<Caller> callers) {
+        return callers.stream().anyMatch(waiting::contains);
+    }
+
+    /** Completes the reads of those who still wait. */
+    void answer(List<Caller> callers, Effects<ReplicaEffect> out) {
+        for (Caller each : callers) if (waiting.remove(each)) out.add(new UpToDate(each.ticket()));
     }
 
     private void ask(Caller caller, Effects<ReplicaEffect> out) {
@@ -40,6 +74,8 @@ final class Reads {
 
     /** A new view begins. Barriers of earlier rings prove nothing about this one, and some may never be reached. */
     void restart(Effects<ReplicaEffect> out) {
+        isDirect = false;
+        unasked.clear();
         for (Caller caller : waiting) ask(caller, out);
         ready.clear();
     }
@@ -58,6 +94,7 @@ final class Reads {
             Caller caller = waiting.pollFirst();
             behindBarrier.remove(caller.ticket());
             ready.remove(caller);
+            unasked.remove(caller);
             out.add(new Failed(caller.ticket(), Failure.READ_ONLY));
         }
     }

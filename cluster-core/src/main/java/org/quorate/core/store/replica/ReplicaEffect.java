@@ -1,11 +1,24 @@
 package org.quorate.core.store.replica;
 
+import java.util.List;
 import org.quorate.NodeId;
 
 /** What the replication engine asks its host to do. */
 public sealed interface ReplicaEffect {
     /** Multicasts a message to the group. */
     record Multicast(byte[] message) implements ReplicaEffect {}
+
+    /**
+     * Multicasts a message to the group at once, before any message that this node has not queued for the token yet, and
+     * even if the queue is full. The engine limits their size.
+     */
+    record Mark(byte[] message) implements ReplicaEffect {}
+
+    /**
+     * Sends a message of up to 64,000 bytes to other nodes of the view, beside the ring. It may be lost, repeated or
+     * overtaken, and arrives as {@link ReplicaInput.Direct}.
+     */
+    record Send(List<NodeId> targets, byte[] message) implements ReplicaEffect {}
 
     /**
      * Writes a transaction, and repeats it until it succeeds. Then {@link ReplicaInput.Written} follows. There is one

@@ -22,7 +22,7 @@ import org.quorate.engine.Engine;
 /**
  * One replica of the store: it keeps a log of all changes that is the same on all replicas.
  *
- * <p>The ring puts the entries into one order. An entry is committed when a majority of the voters has it on disk, and
+ * <p>The ring or {@linkplain DirectPath a sequencer} puts the entries into one order. An entry is committed when a majority of the voters has it on disk, and
  * only then applied. When the members of the group change, every replica reports what its disk has. As soon as a
  * majority has reported, the newest log among them becomes the start of a new epoch; see {@link Agreement}. The other
  * replicas receive what they lack from the one that has this log, the source.
@@ -56,6 +56,10 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
 
     /** When the replica may join the group again; {@link #NEVER} while it is a member. */
     private long joinDeadline = NEVER;
+
+    private boolean allowsDirect;
+    /** Whether this replica has failed as a source, so that it must not become a sequencer before it has served again. */
+    private boolean avoidsDirect;
 
     private long malformedMessages;
 
@@ -138,7 +142,10 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
 
     @Override
     public void step(long nowNanos, ReplicaInput input, Effects<ReplicaEffect> out) {
-        if (input instanceof ReplicaInput.Message message) onMessage(message, out);
+        if (input instanceof ReplicaInput.Message message) onMessage(nowNanos, message, out);
+        else if (input instanceof ReplicaInput.Direct message) onDirect(nowNanos, message, out);
+        else if (input instanceof ReplicaInput.Sending) mark(out);
+        else if (input instanceof ReplicaInput.AllowDirect now) allowsDirect = now.isAllowed();
         else if (input instanceof ReplicaInput.Written) onWritten(out);
         else if (input instanceof ReplicaInput.Submit submitted) replica.requests.submit(nowNanos, submitted);
         else if (input instanceof ReplicaInput.Read read)
@@ -161,14 +168,35 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     }
 
     private void onView(ReplicaInput.View view, Effects<ReplicaEffect> out) {
-        session = new ViewSession(replica, newAgreement(view.id(), view.members()));
+        session = new ViewSession(replica, newAgreement(view.id(), view.members()), allowsDirect && !avoidsDirect);
         replica.reads.restart(out);
     }
 
-    private void onMessage(ReplicaInput.Message message, Effects<ReplicaEffect> out) {
+    private void onMessage(long nowNanos, ReplicaInput.Message message, Effects<ReplicaEffect> out) {
         if (session == null) return;
         Optional<ReplicaMessage> decoded = ReplicaMessageCodec.decode(message.payload());
-        if (decoded.isEmpty() || !session.receive(message.sender(), decoded.get(), out)) malformedMessages++;
+        if (decoded.isEmpty() || !session.receive(nowNanos, message.sender(), decoded.get(), out)) malformedMessages++;
+    }
+
+    private void onDirect(long nowNanos, ReplicaInput.Direct message, Effects<ReplicaEffect> out) {
+        if (session == null) return;
+        Optional<ReplicaMessage> decoded = ReplicaMessageCodec.decode(message.payload());
+        if (decoded.isEmpty() || !session.receiveDirect(nowNanos, message.sender(), decoded.get(), out))
+            malformedMessages++;
+    }
+
+    /** Whether {@link ReplicaInput.Sending} would have an effect. */
+    public boolean isMarkDue() {
+        return session != null && session.isMarkDue();
+    }
+
+    private void mark(Effects<ReplicaEffect> out) {
+        if (session != null) session.mark(out);
+    }
+
+    /** Returns the node that orders the entries; empty if the ring does. */
+    public Optional<NodeId> sequencer() {
+        return session == null ? Optional.empty() : session.sequencer();
     }
 
     private void onWritten(Effects<ReplicaEffect> out) {
@@ -203,6 +231,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     }
 
     private void leave(long joinNanos, Effects<ReplicaEffect> out) {
+        mark(out);
         session = null;
         joinDeadline = joinNanos;
         replica.tieBreak.forget();
@@ -210,7 +239,12 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     }
 
     private void proceed(long nowNanos, Effects<ReplicaEffect> out) {
-        if (session != null) session.proceed(out);
+        if (session != null) session.proceed(nowNanos, out);
+        if (isServing()) avoidsDirect = false;
+        if (session != null && session.blocksOthers()) {
+            avoidsDirect = true;
+            leave(nowNanos, out);
+        }
         if (session != null && session.mayCreate(configuration.founders()))
             found(nowNanos, configuration.newStore(), session.reporters(), out);
         if (joinDeadline == NEVER && isTooSlow(nowNanos)) {
@@ -261,6 +295,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         if (nowNanos < deadlineNanos()) return;
         replica.requests.tick(nowNanos, out);
         replica.reads.tick(nowNanos, out);
+        if (session != null) session.tick(nowNanos, out);
         proceed(nowNanos, out);
         if (writeDeadline <= nowNanos) write(nowNanos, out);
     }
@@ -269,6 +304,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     public long deadlineNanos() {
         long callers = Math.min(replica.requests.deadlineNanos(), replica.reads.deadlineNanos());
         long disk = joinDeadline == NEVER ? diskDeadline : replica.log.isBusy() ? NEVER : joinDeadline;
-        return Math.min(Math.min(callers, writeDeadline), disk);
+        long messages = session == null ? NEVER : session.deadlineNanos();
+        return Math.min(Math.min(callers, writeDeadline), Math.min(disk, messages));
     }
 }

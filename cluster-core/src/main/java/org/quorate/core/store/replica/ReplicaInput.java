@@ -30,6 +30,22 @@ public sealed interface ReplicaInput {
      */
     record Message(GroupMember sender, byte[] payload) implements ReplicaInput {}
 
+    /**
+     * A {@link ReplicaEffect.Send} of another node has arrived, possibly of an earlier view.
+     *
+     * @param payload must not be changed
+     */
+    record Direct(NodeId sender, byte[] payload) implements ReplicaInput {}
+
+    /** Whether this replica agrees to direct views, from the next view on; initially false. */
+    record AllowDirect(boolean isAllowed) implements ReplicaInput {}
+
+    /**
+     * This node is about to send something through the ring, or to leave the group. A {@link ReplicaEffect.Mark} follows
+     * if that could overtake what this replica has applied.
+     */
+    record Sending() implements ReplicaInput {}
+
     /** The transaction of the last {@link ReplicaEffect.Write} is durable. */
     record Written() implements ReplicaInput {}
 

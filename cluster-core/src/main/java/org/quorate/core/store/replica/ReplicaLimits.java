@@ -10,11 +10,17 @@ package org.quorate.core.store.replica;
  * @param waitingBytes if more entries are waiting for the disk or for a transfer, the replica leaves the group for a
  *     while
  * @param rules the newest {@link Rules} that the replica applies
+ * @param direct those of a direct view
  */
-record ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes, int rules) {
+record ReplicaLimits(
+        int keptEntries, long keptBytes, int pieceBytes, long waitingBytes, int rules, DirectLimits direct) {
     static final ReplicaLimits DEFAULT = new ReplicaLimits(10_000, 8 << 20, 64 << 10, 16 << 20);
 
     ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes) {
-        this(keptEntries, keptBytes, pieceBytes, waitingBytes, Rules.NEWEST);
+        this(keptEntries, keptBytes, pieceBytes, waitingBytes, Rules.NEWEST, DirectLimits.DEFAULT);
+    }
+
+    ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes, int rules) {
+        this(keptEntries, keptBytes, pieceBytes, waitingBytes, rules, DirectLimits.DEFAULT);
     }
 }

@@ -9,13 +9,22 @@ import java.util.UUID;
  * @param store the sender's store, or {@link DurableState#NO_STORE}
  * @param view the sender's view. In other views the message is ignored
  * @param rules the newest {@link Rules} that the sender knows
+ * @param allowsDirect whether the sender can and will take part in a {@linkplain DirectPath direct view}
  */
-record ReplicaMessage(UUID store, ViewId view, Body body, int rules) {
+record ReplicaMessage(UUID store, ViewId view, Body body, int rules, boolean allowsDirect) {
+    ReplicaMessage(UUID store, ViewId view, Body body, int rules) {
+        this(store, view, body, rules, false);
+    }
+
     ReplicaMessage(UUID store, ViewId view, Body body) {
         this(store, view, body, Rules.NEWEST);
     }
 
-    sealed interface Body {}
+    ReplicaMessage with(ViewId otherView, Body otherBody) {
+        return new ReplicaMessage(store, otherView, otherBody, rules, allowsDirect);
+    }
+
+    sealed interface Body permits Report, Doubt, Append, Transfer, Newer, DirectMessage {}
 
     /**
      * What a replica has on disk. It is sent once at the start of a view, and then after each transaction of the view's

@@ -24,10 +24,10 @@ import org.quorate.core.store.replica.ReplicaMessage.SnapshotPiece;
  * <caption>Layout</caption>
  * <tr><th>offset</th><th>size</th><th>field</th></tr>
  * <tr><td>0</td><td>1</td><td>version of the format: 1</td></tr>
- * <tr><td>1</td><td>1</td><td>newest {@link Rules} that the sender knows</td></tr>
+ * <tr><td>1</td><td>1</td><td>bits 0 to 6: newest {@link Rules} that the sender knows; bit 7: it allows a direct view</td></tr>
  * <tr><td>2</td><td>16</td><td>store</td></tr>
  * <tr><td>18</td><td>16</td><td>view</td></tr>
- * <tr><td>34</td><td>1</td><td>kind: 1 report, 2 append, 3 snapshot piece, 4 end of snapshot, 5 entries</td></tr>
+ * <tr><td>34</td><td>1</td><td>kind: 1 report, 2 append, 3 snapshot piece, 4 end of snapshot, 5 entries; from 6: {@link DirectMessageCodec}</td></tr>
  * <tr><td>35</td><td></td><td>the fields of the record, in its order. Lists begin with their length in 4 bytes</td></tr>
  * </table>
  *
@@ -45,16 +45,17 @@ final class ReplicaMessageCodec {
     private static final byte ENTRIES = 5;
 
     private static final long DOUBT = Long.MIN_VALUE;
+    private static final int ALLOWS_DIRECT = 0x80;
     private static final int NUMBER_BYTES = 16 + 8;
 
     private ReplicaMessageCodec() {}
 
     static byte[] encode(ReplicaMessage message) {
         if (message.body() instanceof Doubt doubt)
-            return encode(
-                    new ReplicaMessage(message.store(), toggleDoubt(message.view()), doubt.report(), message.rules()));
+            return encode(message.with(toggleDoubt(message.view()), doubt.report()));
         byte[] bytes = new byte[HEADER_BYTES + bytes(message.body())];
-        ByteBuffer out = Fields.of(bytes).put(VERSION).put((byte) message.rules());
+        ByteBuffer out = Fields.of(bytes).put(VERSION).put((byte)
+                (message.rules() | (message.allowsDirect() ? ALLOWS_DIRECT : 0)));
         Fields.put(out, message.store());
         Fields.put(out, message.view());
         write(out, message.body());
@@ -66,6 +67,7 @@ final class ReplicaMessageCodec {
     }
 
     private static int bytes(Body body) {
+        if (body instanceof DirectMessage direct) return DirectMessageCodec.bytes(direct);
         if (body instanceof Report report) {
             Electorate electorate = report.electorate();
             return 16 + 16 + 3 * 8 + Fields.bytes(electorate.voters()) + Fields.bytes(electorate.former()) + 8 + 1;
@@ -83,7 +85,9 @@ final class ReplicaMessageCodec {
     }
 
     private static void write(ByteBuffer out, Body body) {
-        if (body instanceof Report report) {
+        if (body instanceof DirectMessage direct) {
+            DirectMessageCodec.write(out, direct);
+        } else if (body instanceof Report report) {
             Fields.put(out.put(REPORT), report.replica());
             Fields.put(out, report.epoch());
             out.putLong(report.length()).putLong(report.applied()).putLong(report.digest());
@@ -119,16 +123,18 @@ final class ReplicaMessageCodec {
         try {
             ByteBuffer in = Fields.of(bytes);
             int version = Byte.toUnsignedInt(in.get());
-            int rules = Math.max(Rules.FIRST, Byte.toUnsignedInt(in.get()));
+            int abilities = Byte.toUnsignedInt(in.get());
+            int rules = Math.max(Rules.FIRST, abilities & ~ALLOWS_DIRECT);
             UUID store = Fields.uuid(in);
             ViewId view = Fields.view(in);
             if (version < 1) return Optional.empty();
             if (version > VERSION) return Optional.of(new ReplicaMessage(store, view, new Newer(version), rules));
             Body body = body(in);
             if (in.hasRemaining()) return Optional.empty();
+            ReplicaMessage message = new ReplicaMessage(store, view, body, rules, (abilities & ALLOWS_DIRECT) != 0);
             if (body instanceof Report report && (view.change() & DOUBT) != 0)
-                return Optional.of(new ReplicaMessage(store, toggleDoubt(view), new Doubt(report), rules));
-            return Optional.of(new ReplicaMessage(store, view, body, rules));
+                return Optional.of(message.with(toggleDoubt(view), new Doubt(report)));
+            return Optional.of(message);
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             return Optional.empty();
         }
@@ -153,7 +159,7 @@ final class ReplicaMessageCodec {
                         Fields.uuid(in),
                         new Checkpoint(position(in), Fields.voters(in), lastNumbers(in), Fields.members(in)));
             case ENTRIES -> new Entries(Fields.uuid(in), entries(in));
-            default -> throw new IllegalArgumentException("message of kind " + kind);
+            default -> DirectMessageCodec.read(kind, in);
         };
     }
 

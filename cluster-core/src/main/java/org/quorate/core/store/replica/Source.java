@@ -113,6 +113,11 @@ final class Source {
         return Optional.of(change);
     }
 
+    /** The last proposal may never be ordered. A second one of the same change has no effect. */
+    void forgetProposal() {
+        proposed = 0;
+    }
+
     private boolean hasEverybodyReported() {
         Electorate electorate = agreement.electorate();
         return known.size() >= agreement.members().size()

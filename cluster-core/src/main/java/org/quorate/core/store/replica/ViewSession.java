@@ -39,6 +39,17 @@ final class ViewSession {
     /** Null when the log is that of the epoch. */
     private @Nullable CatchUp catchUp;
 
+    /** Null while the ring orders the entries. */
+    private @Nullable DirectPath direct;
+
+    private final boolean allowsDirect;
+    /** The number of this replica's last request that the ring has ordered. */
+    private long lastOrdered;
+    /** How far the disk has the log of the epoch; 0 if it does not have the epoch. */
+    private long written;
+    /** The position of the checkpoint when this replica last reported that. */
+    private long reportedCheckpoint;
+
     private boolean hasAnnounced;
     private boolean hasReported;
     private boolean hasReportedToContinue;
@@ -48,12 +59,14 @@ final class ViewSession {
 
     private boolean isProposing;
     private boolean hasWarned;
+    private boolean isStartingOver;
     /** Why this replica ignores the rest of the view; empty if it does not. */
     private String problem = "";
 
     private String otherStore = "";
 
-    ViewSession(Replica replica, Agreement agreement) {
+    ViewSession(Replica replica, Agreement agreement, boolean allowsDirect) {
+        this.allowsDirect = allowsDirect;
         this.replica = replica;
         this.agreement = agreement;
         source = new Source(replica, agreement);
@@ -88,6 +101,16 @@ final class ViewSession {
         return problem;
     }
 
+    /** Returns the node that orders the entries; empty if the ring does. */
+    Optional<NodeId> sequencer() {
+        return Optional.ofNullable(direct).map(DirectPath::sequencer);
+    }
+
+    /** Whether this replica has given up the view, although the others rely on it as their sequencer, or soon will. */
+    boolean blocksOthers() {
+        return !problem.isEmpty() && !isStartingOver && allowsDirect && isSource();
+    }
+
     /** Whether all members have reported. */
     boolean isReported() {
         return reported.containsAll(agreement.members());
@@ -115,13 +138,15 @@ final class ViewSession {
     }
 
     /** Returns false if no replica that follows the rules can have sent the message. It then has no effect. */
-    boolean receive(GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
+    boolean receive(long nowNanos, GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
         if (!message.view().equals(agreement.view())) return true;
         Body body = message.body();
         if (body instanceof Report || body instanceof Doubt) reported.add(sender);
         if (!problem.isEmpty() || !isOfThisStore(sender, message, out)) return true;
         if (body instanceof Transfer transfer) return onTransfer(sender, transfer, out);
-        if (body instanceof Report report) onReport(sender, report, message.rules(), out);
+        if (body instanceof DirectMessage next)
+            return direct != null && direct.receive(nowNanos, sender.node(), next, false, out);
+        if (body instanceof Report report) onReport(sender, report, message, out);
         else if (body instanceof Doubt doubt) doubts.add(sender.node(), doubt.report());
         else if (body instanceof Append append) onAppend(sender, append.entry());
         else if (body instanceof Newer newer)
@@ -130,6 +155,13 @@ final class ViewSession {
                             + ") this node cannot read; update this node",
                     out);
         return true;
+    }
+
+    /** The same for a message that has not passed the ring. It counts only once this replica has seen the switch. */
+    boolean receiveDirect(long nowNanos, NodeId sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
+        if (direct == null || !problem.isEmpty() || !message.view().equals(agreement.view())) return true;
+        if (!message.store().equals(store)) return true;
+        return message.body() instanceof DirectMessage next && direct.receive(nowNanos, sender, next, true, out);
     }
 
     private boolean isOfThisStore(GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
@@ -155,7 +187,7 @@ final class ViewSession {
         out.add(new Note(true, why));
     }
 
-    private void onReport(GroupMember sender, Report report, int rules, Effects<ReplicaEffect> out) {
+    private void onReport(GroupMember sender, Report report, ReplicaMessage message, Effects<ReplicaEffect> out) {
         boolean isNew = !agreement.reports().containsKey(report.replica());
         Optional<GroupMember> other = agreement.add(sender, report);
         if (other.isPresent()) {
@@ -166,7 +198,8 @@ final class ViewSession {
             stop("node " + sender.node() + " has reported for this node's replica, but with another log", out);
             return;
         }
-        if (isNew) source.knows(report.replica(), rules);
+        if (isNew) source.knows(report.replica(), message.rules());
+        if (isNew && message.allowsDirect()) agreement.allowDirect(report.replica());
         LogEnd before = replica.recall.add(report);
         if (before != null)
             out.add(new Note(
@@ -177,6 +210,16 @@ final class ViewSession {
         if (!agreement.isStarted()) start(out);
         else if (isNew) bringIntoStep(report, out);
         compareData(out);
+        if (direct == null && allowsDirect && problem.isEmpty() && agreement.mayBeDirect()) goDirect();
+    }
+
+    /** All members do this at the same place of the ring's order. What the ring orders behind it is proposed again. */
+    private void goDirect() {
+        direct = new DirectPath(replica, agreement, store, written, this::follow);
+        isProposing = false;
+        source.forgetProposal();
+        replica.reads.goDirect();
+        replica.requests.sentIn(agreement.view(), lastOrdered).forEach(direct::propose);
     }
 
     /** Whether a report describes this replica, which does not change before it has the log of the epoch. */
@@ -204,6 +247,7 @@ final class ViewSession {
 
     private void startOver(String why, Effects<ReplicaEffect> out) {
         stop(why, out);
+        isStartingOver = true;
         out.add(new StartOver());
     }
 
@@ -275,7 +319,8 @@ final class ViewSession {
 
     private void onAppend(GroupMember sender, LogEntry entry) {
         if (entry instanceof LogEntry.Voters && sender.node().equals(replica.node)) isProposing = false;
-        if (!agreement.isStarted()) return;
+        if (!agreement.isStarted() || direct != null) return;
+        if (entry instanceof Request request && request.replica().equals(replica.id)) lastOrdered = request.number();
         if (entry instanceof LogEntry.Voters change && agreement.isAllowed(change.voters()))
             replica.voterChanges.ordered(
                     sender.node(), votersKnownTo(sender), agreement.electorate().voters(), change);
@@ -290,26 +335,70 @@ final class ViewSession {
     }
 
     private void append(LogEntry entry) {
-        if (!agreement.append(entry)) return;
+        if (agreement.append(entry)) keep(entry);
+    }
+
+    private void follow(LogEntry entry) {
+        if (entry instanceof LogEntry.Voters change)
+            replica.voterChanges.sequenced(agreement.electorate().voters(), change);
+        agreement.follow(entry);
+        keep(entry);
+    }
+
+    private void keep(LogEntry entry) {
         if (catchUp == null) replica.log.append(entry);
         else catchUp.order(entry);
     }
 
     /** A transaction is durable. This acknowledges its entries if it belongs to the epoch of this view. */
     void written(LogChange change, Effects<ReplicaEffect> out) {
-        if (problem.isEmpty() && change.epoch().equals(agreement.view())) report(change.epoch(), change.length(), out);
+        if (!problem.isEmpty() || !change.epoch().equals(agreement.view())) return;
+        // in a direct view, a report with each checkpoint is enough to compare the data and to remember the disks
+        boolean isReportDue =
+                direct == null || written == 0 || change.checkpoint().position() != reportedCheckpoint;
+        written = change.length();
+        if (direct != null) direct.written(written, out);
+        if (!isReportDue) return;
+        reportedCheckpoint = change.checkpoint().position();
+        report(change.epoch(), change.length(), out);
+    }
+
+    boolean isMarkDue() {
+        return direct != null && direct.isMarkDue();
+    }
+
+    void mark(Effects<ReplicaEffect> out) {
+        if (direct != null) direct.mark(out);
+    }
+
+    long deadlineNanos() {
+        return direct == null || !problem.isEmpty() ? Long.MAX_VALUE : direct.deadlineNanos();
+    }
+
+    void tick(long nowNanos, Effects<ReplicaEffect> out) {
+        if (direct != null && deadlineNanos() <= nowNanos) direct.tick(nowNanos, out);
     }
 
     /** Does everything that has become possible. */
-    void proceed(Effects<ReplicaEffect> out) {
+    void proceed(long nowNanos, Effects<ReplicaEffect> out) {
         if (!problem.isEmpty()) return;
         if (hasNews() && !replica.log.isBusy()) report(out);
-        if (catchUp != null) return;
+        if (catchUp == null) proceedWithLog(nowNanos, out);
+        if (direct != null && problem.isEmpty()) direct.proceed(nowNanos, out);
+    }
+
+    private void proceedWithLog(long nowNanos, Effects<ReplicaEffect> out) {
         applyCommitted(out);
         if (!problem.isEmpty()) return;
         source.nextPiece().ifPresent(piece -> multicast(piece, out));
         if (isServing()) serve(out);
-        for (Request request : replica.requests.toSend(agreement.view())) multicast(new Append(request), out);
+        if (isServing() && direct != null) direct.serve(nowNanos, out);
+        for (Request request : replica.requests.toSend(agreement.view())) propose(request, out);
+    }
+
+    private void propose(LogEntry entry, Effects<ReplicaEffect> out) {
+        if (direct == null) multicast(new Append(entry), out);
+        else direct.propose(entry);
     }
 
     private void report(Effects<ReplicaEffect> out) {
@@ -379,16 +468,17 @@ final class ViewSession {
         replica.reads.serve(out);
         replica.tieBreak.serve(agreement.view(), out);
         replica.voterChanges.report(replica.applied.voters(), out);
-        if (isSource()) source.nextRules().ifPresent(change -> multicast(new Append(change), out));
-        if (isProposing) return;
+        if (isSource()) source.nextRules().ifPresent(change -> propose(change, out));
+        if (direct == null ? isProposing : direct.isChangingVoters()) return;
         replica.voterChanges.next(agreement).ifPresent(change -> {
             isProposing = true;
-            multicast(new Append(change), out);
+            propose(change, out);
         });
     }
 
     private void multicast(Body body, Effects<ReplicaEffect> out) {
-        ReplicaMessage message = new ReplicaMessage(store, agreement.view(), body, replica.limits.rules());
+        ReplicaMessage message =
+                new ReplicaMessage(store, agreement.view(), body, replica.limits.rules(), allowsDirect);
         out.add(new Multicast(ReplicaMessageCodec.encode(message)));
     }
 }

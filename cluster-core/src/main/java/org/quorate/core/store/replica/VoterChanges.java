@@ -59,6 +59,15 @@ final class VoterChanges {
         });
     }
 
+    /** The sequencer has ordered a change. It was based on the last one, so it undoes nothing. */
+    void sequenced(SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
+        isOverlooked = false;
+        revived.clear();
+        change.voters().forEach((each, owner) -> {
+            if (!before.containsKey(each)) retired.remove(owner);
+        });
+    }
+
     /** A change of the voters is committed. What it has undone by mistake is asked for again. */
     void applied(SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
         isRetired |= before.containsKey(replica) && !change.voters().containsKey(replica) && !isOverlooked;

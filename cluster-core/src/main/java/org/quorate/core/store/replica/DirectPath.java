@@ -1,0 +1,231 @@
+package org.quorate.core.store.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.GroupMember;
+import org.quorate.NodeId;
+import org.quorate.core.store.replica.DirectMessage.Ack;
+import org.quorate.core.store.replica.DirectMessage.Answer;
+import org.quorate.core.store.replica.DirectMessage.Ordered;
+import org.quorate.core.store.replica.DirectMessage.Propose;
+import org.quorate.core.store.replica.DirectMessage.Query;
+import org.quorate.core.store.replica.DirectMessage.Taken;
+import org.quorate.engine.Effects;
+
+/**
+ * What a replica does in a <em>direct</em> view, in which entries do not wait for the token. The source is the
+ * sequencer. A replica proposes an entry to it, it sends the entry with its position to all, and each acknowledges to it
+ * and to the proposer when the entry is on disk. Source: docs/internals/store-sequencer.md.
+ *
+ * <p>Nothing new is sent before the next {@link #tick}, so what arrives together shares a message.
+ */
+final class DirectPath {
+    /** The sequencer's parts. */
+    private record Lead(Sequencer sequencer, Followers followers) {}
+
+    private final Replica replica;
+    private final Agreement agreement;
+    private final Consumer<LogEntry> log;
+    private final NodeId sequencer;
+    private final Map<NodeId, UUID> replicas = new HashMap<>();
+    private final Outlet outlet;
+    private final Tail tail;
+    private final Proposals proposals;
+    private final Queries queries;
+    private final Reception reception;
+    private final @Nullable Lead lead;
+
+    /** The other nodes whose requests this replica has not acknowledged yet, each with its last position. */
+    private final Map<NodeId, Long> proposers = new TreeMap<>();
+    /** See {@link Ack#length}. */
+    private long length;
+
+    private long nowNanos;
+    private long sendNanos = Repeats.NEVER;
+    /** Whether the last message came directly. */
+    private boolean isDirect = true;
+
+    /**
+     * Begins at the place of the ring's order at which the last member has reported.
+     *
+     * @param length of this replica's log on disk, as in {@link Ack}
+     * @param log appends an entry that has its position
+     */
+    DirectPath(Replica replica, Agreement agreement, UUID store, long length, Consumer<LogEntry> log) {
+        this.replica = replica;
+        this.agreement = agreement;
+        this.length = length;
+        this.log = log;
+        agreement.senders().forEach((each, member) -> replicas.put(member.node(), each));
+        sequencer = requireNonNull(agreement.senders().get(agreement.source().replica()))
+                .node();
+        List<NodeId> others = agreement.members().stream()
+                .map(GroupMember::node)
+                .filter(each -> !each.equals(replica.node))
+                .toList();
+        DirectLimits limits = replica.limits.direct();
+        outlet = new Outlet(store, agreement.view(), replica.limits.rules());
+        tail = new Tail(agreement, outlet, limits);
+        proposals = new Proposals(sequencer, outlet, limits);
+        queries = agreement.newQueries(replica, outlet, others);
+        reception = new Reception(sequencer, agreement, outlet, limits);
+        lead = !sequencer.equals(replica.node)
+                ? null
+                : new Lead(
+                        new Sequencer(replica.node, agreement, outlet, limits, tail),
+                        new Followers(others, agreement, outlet, limits, tail));
+    }
+
+    NodeId sequencer() {
+        return sequencer;
+    }
+
+    void propose(LogEntry entry) {
+        proposals.add(entry, agreement.length());
+    }
+
+    boolean isChangingVoters() {
+        return proposals.isChangingVoters();
+    }
+
+    /**
+     * Returns false if no replica that follows the rules can have sent the message.
+     *
+     * @param cameDirectly false if the ring has delivered it
+     */
+    boolean receive(long now, NodeId sender, DirectMessage message, boolean cameDirectly, Effects<ReplicaEffect> out) {
+        nowNanos = now;
+        isDirect = cameDirectly;
+        UUID from = replicas.get(sender);
+        if (from == null) return false;
+        if (message instanceof Ordered ordered) return onOrdered(sender, ordered, out);
+        if (sender.equals(replica.node)) return true;
+        if (message instanceof Ack ack) {
+            agreement.acknowledge(from, ack.length());
+            if (lead != null) lead.followers.acknowledged(now, sender, ack, isDirect, out);
+        } else if (message instanceof Propose propose) {
+            if (lead != null) lead.sequencer.receive(sender, propose, isDirect, out);
+        } else if (message instanceof Taken taken) {
+            if (!sender.equals(sequencer)) return false;
+            if (taken.proposer().equals(replica.node)) proposals.taken(now, taken.index(), isDirect);
+        } else if (message instanceof Query query) {
+            outlet.answer(sender, isDirect, new Answer(sender, query.number(), length), out);
+        } else if (message instanceof Answer answer) {
+            agreement.acknowledge(from, answer.length());
+            if (answer.reader().equals(replica.node)) queries.answered(from, answer);
+        }
+        return true;
+    }
+
+    private boolean onOrdered(NodeId sender, Ordered message, Effects<ReplicaEffect> out) {
+        if (isDirect ? !sender.equals(sequencer) : message.first() > agreement.length() + 1) return false;
+        if (lead != null && (isDirect || message.last() > agreement.length())) return false;
+        if (lead == null) reception.receive(message, length, this::append, out);
+        agreement.commit(message.committed());
+        if (isDirect) tail.stabilize(message.stable());
+        else tail.delivered(message);
+        if (lead != null) lead.followers.marked(nowNanos, message.last());
+        return true;
+    }
+
+    private void append(LogEntry entry) {
+        log.accept(entry);
+        tail.add(entry);
+        if (lead != null) lead.followers.appended(entry);
+        if (!(entry instanceof LogEntry.Request request) || Rules.isChange(request)) return;
+        if (request.replica().equals(replica.id)) proposals.ordered(nowNanos, request.number(), isDirect);
+        else if (isAckUseful(request.writer())) proposers.put(request.writer(), agreement.length());
+    }
+
+    /**
+     * Whether the proposer of an entry should hear from this replica, and not only from the sequencer a hop later. Of
+     * three voters, it needs only the sequencer's disk beside its own.
+     */
+    private boolean isAckUseful(NodeId proposer) {
+        if (proposer.equals(sequencer) || proposer.equals(replica.node) || !replicas.containsKey(proposer))
+            return false;
+        return replicas.size() <= replica.limits.direct().ackingMembers() && (lead != null || replicas.size() > 3);
+    }
+
+    /** The log of this epoch is on disk up to {@code position}. */
+    void written(long position, Effects<ReplicaEffect> out) {
+        if (position <= length) return;
+        length = position;
+        agreement.acknowledge(replica.id, length);
+        List<NodeId> targets = new ArrayList<>(proposers.keySet());
+        proposers.values().removeIf(each -> each <= position);
+        if (lead == null) targets.add(sequencer);
+        outlet.send(targets, reception.ack(length, false), out);
+    }
+
+    boolean isMarkDue() {
+        return replicas.size() > 1 && tail.isMarkDue();
+    }
+
+    /** Makes sure that no later message of this node overtakes what it has applied. */
+    void mark(Effects<ReplicaEffect> out) {
+        if (isMarkDue()) tail.mark(0, out);
+    }
+
+    /** Completes the reads that are done. Call it while the store serves. */
+    void serve(long now, Effects<ReplicaEffect> out) {
+        queries.serve(now, isDirect, out);
+    }
+
+    /** Orders what has arrived, and notes whether there is something to send. The last call of each step. */
+    void proceed(long now, Effects<ReplicaEffect> out) {
+        nowNanos = now;
+        if (lead != null) order(lead.sequencer, out);
+        else reception.proceed(now, isDirect);
+        if (sendNanos != Repeats.NEVER) return;
+        if (proposals.canSend() || queries.canAsk() || (lead != null && lead.followers.canSend())) sendNanos = now;
+    }
+
+    private void order(Sequencer own, Effects<ReplicaEffect> out) {
+        Sequencer.Log decisions = new Sequencer.Log() {
+            @Override
+            public void append(LogEntry entry) {
+                DirectPath.this.append(entry);
+            }
+
+            @Override
+            public void taken(long index) {
+                proposals.taken(nowNanos, index, true);
+            }
+        };
+        own.order(decisions, out);
+        while (proposals.canSend()) {
+            own.receive(replica.node, proposals.next(), true, out);
+            own.order(decisions, out);
+        }
+    }
+
+    long deadlineNanos() {
+        long role = lead != null ? lead.followers.deadlineNanos() : reception.deadlineNanos();
+        return Math.min(Math.min(sendNanos, role), Math.min(proposals.deadlineNanos(), queries.deadlineNanos()));
+    }
+
+    /** Sends what is new, and repeats what is overdue. */
+    void tick(long now, Effects<ReplicaEffect> out) {
+        nowNanos = now;
+        sendNanos = Repeats.NEVER;
+        if (lead != null) {
+            lead.followers.send(now, out);
+            lead.followers.tick(now, out);
+        } else {
+            proposals.send(now, out);
+            proposals.tick(now, out);
+            reception.tick(now, length, out);
+        }
+        queries.ask(now, length, out);
+        queries.tick(now, out);
+    }
+}

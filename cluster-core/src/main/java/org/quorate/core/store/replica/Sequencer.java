@@ -1,0 +1,73 @@
+package org.quorate.core.store.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.quorate.NodeId;
+import org.quorate.core.store.replica.DirectMessage.Proposal;
+import org.quorate.core.store.replica.DirectMessage.Propose;
+import org.quorate.core.store.replica.DirectMessage.Taken;
+import org.quorate.engine.Effects;
+
+/** The duty of the source in a direct view: it gives the proposals their positions. Nobody else judges them. */
+final class Sequencer {
+    private final NodeId self;
+    private final Agreement agreement;
+    private final Outlet outlet;
+    private final DirectLimits limits;
+    private final Tail tail;
+    private final Map<NodeId, Proposer> proposers = new HashMap<>();
+    /** Those who may have something to take. They take turns. */
+    private final Set<NodeId> ready = new LinkedHashSet<>();
+
+    /** Takes the decisions. */
+    interface Log {
+        void append(LogEntry entry);
+
+        /** The proposals of this node are judged up to this index. */
+        void taken(long index);
+    }
+
+    Sequencer(NodeId self, Agreement agreement, Outlet outlet, DirectLimits limits, Tail tail) {
+        this.self = self;
+        this.agreement = agreement;
+        this.outlet = outlet;
+        this.limits = limits;
+        this.tail = tail;
+    }
+
+    void receive(NodeId sender, Propose message, boolean isDirect, Effects<ReplicaEffect> out) {
+        Proposer proposer = proposers.computeIfAbsent(sender, node -> agreement.newProposer(limits));
+        proposer.usesRing = !isDirect;
+        boolean isRepeated = message.proposals().isEmpty() || message.first() <= proposer.taken();
+        if (isRepeated) outlet.answer(sender, isDirect, new Taken(sender, proposer.taken()), out);
+        proposer.add(message);
+        ready.add(sender);
+    }
+
+    /** Orders what has arrived, as long as no member is too far behind. */
+    void order(Log log, Effects<ReplicaEffect> out) {
+        while (!ready.isEmpty() && tail.entries().bytes(0, agreement.length()) < limits.backlogBytes()) {
+            NodeId sender = ready.iterator().next();
+            Proposer proposer = requireNonNull(proposers.get(sender));
+            ready.remove(sender);
+            Proposal next = proposer.take();
+            if (next == null) continue;
+            ready.add(sender);
+            if (isAllowed(next)) log.append(next.entry());
+            if (sender.equals(self)) log.taken(proposer.taken());
+            else if (next.entry() instanceof LogEntry.Voters || Rules.isChange(next.entry()))
+                outlet.answer(sender, !proposer.usesRing, new Taken(sender, proposer.taken()), out);
+        }
+    }
+
+    /** A change names all voters, so one that has not seen the last change would undo it. */
+    private boolean isAllowed(Proposal proposal) {
+        return !(proposal.entry() instanceof LogEntry.Voters change)
+                || (proposal.knownLength() >= agreement.electorate().changedAt()
+                        && agreement.isAllowed(change.voters()));
+    }
+}
