@@ -338,6 +338,15 @@ public interface ClusterManager extends AutoCloseable {
             throw new UnsupportedOperationException("resolveLater");
         }
 
+        /**
+         * Keeps the changes of the {@link ClusterStore} and of locks in the ring, where they wait for the token. They are
+         * several times slower on a network with delay, but a change then never overtakes a group message that its node
+         * has sent before. It applies to the whole cluster while this node is a member.
+         */
+        default Builder storeOnRing() {
+            throw new UnsupportedOperationException("storeOnRing");
+        }
+
         /** Tells {@code action} what the start is waiting for, on the thread of the start. It must not block. */
         default Builder onProgress(Consumer<Progress> action) {
             throw new UnsupportedOperationException("onProgress");

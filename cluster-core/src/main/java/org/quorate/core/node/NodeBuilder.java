@@ -196,6 +196,12 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder storeOnRing() {
+        options = options.keepingStoreOnRing();
+        return this;
+    }
+
+    @Override
     public NodeBuilder onProgress(Consumer<Progress> action) {
         this.progress = action;
         return this;

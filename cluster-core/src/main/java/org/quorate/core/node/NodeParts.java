@@ -30,7 +30,8 @@ public record NodeParts(NodeRuntime runtime, StoreService store, LeaseService le
     /** Builds the parts. They open nothing before {@link #start}. */
     public static NodeParts build(NodeSettings settings, RuntimeOptions options, LeaseSettings leases, Clock clock) {
         NodeRuntime runtime = new NodeRuntime(settings, options, clock);
-        StoreService store = new StoreService(runtime, settings.dataDir(), clock, leases.leaseTime());
+        StoreService store =
+                new StoreService(runtime, settings.dataDir(), clock, leases.leaseTime(), !options.keepsStoreOnRing());
         return new NodeParts(runtime, store, new LeaseService(runtime, store, leases));
     }
 

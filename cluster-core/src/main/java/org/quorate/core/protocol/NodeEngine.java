@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ import org.quorate.core.protocol.service.ServiceEffect;
 import org.quorate.core.protocol.sync.SyncEffect;
 import org.quorate.core.protocol.sync.SyncEngine;
 import org.quorate.core.protocol.sync.SyncInput;
+import org.quorate.core.protocol.wire.DirectPacket;
 import org.quorate.core.protocol.wire.GroupHeader;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.PackedFrame;
@@ -191,7 +193,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         if (stopped) return;
         nowNanos = now;
         if (input instanceof NodeInput.Packet packet) {
-            onPacket(packet.bytes());
+            onPacket(packet.bytes(), out);
         } else if (input instanceof NodeInput.Send send) {
             onSend(send, out);
         } else if (input instanceof NodeInput.Start start) {
@@ -252,7 +254,16 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         performRingEffects(out);
     }
 
-    private void onPacket(byte[] bytes) {
+    private void onPacket(byte[] bytes, Effects<NodeEffect> out) {
+        Optional<DirectPacket> direct = DirectPacket.decode(bytes);
+        if (direct.isPresent()) {
+            int from = direct.get().nodeId();
+            if (from < 1 || from > NodeId.MAX) count("drop.ring.bad-node-id");
+            else
+                out.add(new NodeEffect.DirectMessage(
+                        NodeId.of(from), direct.get().message()));
+            return;
+        }
         Parsed<RingMessage> decoded = RingMessage.decode(bytes);
         if (decoded instanceof Parsed.Malformed<RingMessage> bad)
             count(bad.reason().counterName());
@@ -264,7 +275,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         if (refused != null) {
             out.add(new NodeEffect.SendFailed(
                     send.ticket(), refused, "node " + self + " is not a member of group " + send.group()));
-        } else if (!packer.hasRoom()) {
+        } else if (!packer.hasRoom() && !send.group().equals(GroupService.STORE_GROUP)) { // the store limits itself
             out.add(
                     new NodeEffect.SendFailed(
                             send.ticket(),

@@ -169,6 +169,11 @@ final class EventDispatcher implements DriverListener {
     }
 
     @Override
+    public void directMessage(NodeId sender, byte[] message) {
+        groups.store().directMessage(sender, message);
+    }
+
+    @Override
     public void barriersReached(int count) {
         groups.store().barriersReached(count);
     }

@@ -20,6 +20,7 @@ import org.quorate.spi.QuorumProvider;
  * @param heuristics the check for the quorum device
  * @param host resolves the host names of the node list
  * @param resolvesLater whether the host name of a peer may be unknown at the start, and is looked up again
+ * @param keepsStoreOnRing whether the ring orders the entries of the store, and no sequencer
  */
 public record RuntimeOptions(
         Map<String, String> attributes,
@@ -28,21 +29,43 @@ public record RuntimeOptions(
         Optional<QuorumProvider> quorumProvider,
         Optional<Heuristics> heuristics,
         LocalHost host,
-        boolean resolvesLater) {
+        boolean resolvesLater,
+        boolean keepsStoreOnRing) {
     /** Nothing is set. */
     public static final RuntimeOptions DEFAULT = new RuntimeOptions(
-            Map.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), new SystemHost(), false);
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            new SystemHost(),
+            false,
+            false);
 
     public RuntimeOptions withAttribute(String name, String value) {
         Map<String, String> more = new HashMap<>(attributes);
         more.put(name, value);
         return new RuntimeOptions(
-                Map.copyOf(more), callbackExecutor, transport, quorumProvider, heuristics, host, resolvesLater);
+                Map.copyOf(more),
+                callbackExecutor,
+                transport,
+                quorumProvider,
+                heuristics,
+                host,
+                resolvesLater,
+                keepsStoreOnRing);
     }
 
     public RuntimeOptions withCallbackExecutor(Executor value) {
         return new RuntimeOptions(
-                attributes, Optional.ofNullable(value), transport, quorumProvider, heuristics, host, resolvesLater);
+                attributes,
+                Optional.ofNullable(value),
+                transport,
+                quorumProvider,
+                heuristics,
+                host,
+                resolvesLater,
+                keepsStoreOnRing);
     }
 
     public RuntimeOptions withTransport(LinkTransport value) {
@@ -53,21 +76,42 @@ public record RuntimeOptions(
                 quorumProvider,
                 heuristics,
                 host,
-                resolvesLater);
+                resolvesLater,
+                keepsStoreOnRing);
     }
 
     public RuntimeOptions withQuorumProvider(QuorumProvider value) {
         return new RuntimeOptions(
-                attributes, callbackExecutor, transport, Optional.ofNullable(value), heuristics, host, resolvesLater);
+                attributes,
+                callbackExecutor,
+                transport,
+                Optional.ofNullable(value),
+                heuristics,
+                host,
+                resolvesLater,
+                keepsStoreOnRing);
     }
 
     public RuntimeOptions withHost(LocalHost value) {
         return new RuntimeOptions(
-                attributes, callbackExecutor, transport, quorumProvider, heuristics, value, resolvesLater);
+                attributes,
+                callbackExecutor,
+                transport,
+                quorumProvider,
+                heuristics,
+                value,
+                resolvesLater,
+                keepsStoreOnRing);
     }
 
     public RuntimeOptions resolvingLater() {
-        return new RuntimeOptions(attributes, callbackExecutor, transport, quorumProvider, heuristics, host, true);
+        return new RuntimeOptions(
+                attributes, callbackExecutor, transport, quorumProvider, heuristics, host, true, keepsStoreOnRing);
+    }
+
+    public RuntimeOptions keepingStoreOnRing() {
+        return new RuntimeOptions(
+                attributes, callbackExecutor, transport, quorumProvider, heuristics, host, resolvesLater, true);
     }
 
     public RuntimeOptions withHeuristics(Heuristics value) {
@@ -78,6 +122,7 @@ public record RuntimeOptions(
                 quorumProvider,
                 Optional.ofNullable(value),
                 host,
-                resolvesLater);
+                resolvesLater,
+                keepsStoreOnRing);
     }
 }

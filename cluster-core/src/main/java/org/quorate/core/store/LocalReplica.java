@@ -45,6 +45,7 @@ final class LocalReplica {
     private final Watches watches;
     private final StoreRequests requests;
     private final FlightLog flight;
+    private final boolean allowsDirect;
     private final LeaseDriver leases;
     private final Consumer<StoreCondition> readiness;
     /** Null before the start, and while the replica is replaced. */
@@ -72,6 +73,7 @@ final class LocalReplica {
             StoreRequests requests,
             LeaseDriver leases,
             FlightLog flight,
+            boolean allowsDirect,
             Consumer<StoreCondition> readiness) {
         this.self = self;
         this.group = group;
@@ -80,6 +82,7 @@ final class LocalReplica {
         this.watches = watches;
         this.requests = requests;
         this.flight = flight;
+        this.allowsDirect = allowsDirect;
         this.leases = leases;
         this.readiness = readiness;
     }
@@ -104,6 +107,7 @@ final class LocalReplica {
         ReplicatedTree data = new ReplicatedTree(content.tree(), isVisible, history, watches, requests, leases);
         ReplicaEngine engine = new ReplicaEngine(self, content.state(), data);
         running = new Running(engine, new ReplicaDriver(group, engine, leases, new Host(data)), data);
+        accept(new ReplicaInput.AllowDirect(allowsDirect));
         if (configuration != null) accept(configuration);
         if (quorum != null) accept(quorum);
         reportCondition();

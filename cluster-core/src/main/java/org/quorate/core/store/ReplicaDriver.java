@@ -102,6 +102,8 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
 
     private void perform(ReplicaEffect effect) {
         if (effect instanceof ReplicaEffect.Multicast send) multicast(send.message());
+        else if (effect instanceof ReplicaEffect.Send send) group.sendDirectly(send.targets(), send.message());
+        else if (effect instanceof ReplicaEffect.Mark mark) group.sendFirst(mark.message());
         else if (effect instanceof ReplicaEffect.Write write)
             host.write(write.change(), () -> accept(new ReplicaInput.Written()));
         else if (effect instanceof ReplicaEffect.UpToDate read) host.readable(read.ticket());
@@ -149,6 +151,7 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
     /** Leaves the group. The engine receives no more inputs. */
     void close() {
         if (isClosed) return;
+        beforeSending();
         isClosed = true;
         alarm.setAt(Long.MAX_VALUE);
         leave();
@@ -179,6 +182,16 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
         ViewId id = new ViewId(ring, change);
         leases.note(new LeaseInput.View(id, members));
         accept(new ReplicaInput.View(id, members));
+    }
+
+    @Override
+    public void beforeSending() {
+        if (engine.isMarkDue()) accept(new ReplicaInput.Sending());
+    }
+
+    @Override
+    public void directMessage(NodeId sender, byte[] payload) {
+        accept(new ReplicaInput.Direct(sender, payload));
     }
 
     @Override

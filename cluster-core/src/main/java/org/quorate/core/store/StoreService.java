@@ -58,8 +58,14 @@ public final class StoreService implements NodeService {
      *
      * @param dataDir the directory of the node; without one, the replica is lost when the node stops
      * @param leaseTime empty for the default
+     * @param allowsDirect false keeps the entries of the whole cluster on the ring
      */
-    public StoreService(NodeRuntime runtime, Optional<Path> dataDir, Clock clock, Optional<Duration> leaseTime) {
+    public StoreService(
+            NodeRuntime runtime,
+            Optional<Path> dataDir,
+            Clock clock,
+            Optional<Duration> leaseTime,
+            boolean allowsDirect) {
         Callbacks callbacks = runtime.callbacks();
         Path directory = dataDir.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
         this.runtime = runtime;
@@ -72,8 +78,8 @@ public final class StoreService implements NodeService {
         requests = new StoreRequests(this::submit, callbacks, clock, this::problem);
         long session = UUID.randomUUID().getLeastSignificantBits(); // its variant bits are not 0
         leases = new LeaseDriver(group, new LeaseEngine(self, session, group.config(), leaseTime), this::accept, clock);
-        replica =
-                new LocalReplica(self, group, disk, history, watches, requests, leases, flight, runtime::storeChanged);
+        replica = new LocalReplica(
+                self, group, disk, history, watches, requests, leases, flight, allowsDirect, runtime::storeChanged);
         admin = new ReplicaAdmin(self, group.loop(), replica, history, requests, callbacks, directory);
     }
 

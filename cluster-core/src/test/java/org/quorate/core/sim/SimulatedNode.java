@@ -208,6 +208,7 @@ final class SimulatedNode implements OneLinkHost {
         storeMember = newMember;
         StoreGroup newGroup = new StoreGroup(newMember, config);
         storeGroup = newGroup;
+        newEngine.beforeEachInput(newGroup::before);
         observer.started(id(), life);
         network.attach(id(), this::received);
         give(new NodeInput.Start(sabotage == Sabotage.FORGET_RING_ID && life > 1 ? 0 : durableSequence()));
@@ -446,6 +447,11 @@ final class SimulatedNode implements OneLinkHost {
     @Override
     public void tokenAccepted(long atNanos) {
         if (storeGroup != null) storeGroup.tokenAccepted(atNanos);
+    }
+
+    @Override
+    public void directMessage(NodeId sender, byte[] message) {
+        if (storeGroup != null) storeGroup.directMessage(sender, message);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.runtime.group.StoreGroup;
 import org.quorate.spi.EventLoop;
 
@@ -65,6 +66,18 @@ final class StoreMember implements StoreGroup.Node {
         outstanding.put(nextTicket, payload.length);
         node.submit(new NodeInput.Send(StoreGroup.NAME, number, payload, nextTicket++));
         return SendResult.ACCEPTED;
+    }
+
+    @Override
+    public void sendFirst(byte[] payload) {
+        outstandingBytes += payload.length;
+        outstanding.put(nextTicket, payload.length);
+        node.accept(new NodeInput.Send(StoreGroup.NAME, number, payload, nextTicket++));
+    }
+
+    @Override
+    public void transmit(NodeEffect.Send packet) {
+        node.perform(packet);
     }
 
     /** A message of this member was delivered or refused. */

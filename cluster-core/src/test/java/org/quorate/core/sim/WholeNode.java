@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.core.protocol.NodeEngine;
 import org.quorate.core.protocol.NodeInput;
@@ -30,6 +31,7 @@ final class WholeNode implements Engine<WholeNode.Input, NodeEffect> {
     private final Queue<Input> waiting = new ArrayDeque<>();
     private @Nullable NodeWire wire;
     private @Nullable Effects<NodeEffect> out;
+    private Consumer<NodeInput> beforeInput = input -> {};
     private long nowNanos;
 
     WholeNode(NodeEngine node, PacketFilter filter) {
@@ -50,7 +52,21 @@ final class WholeNode implements Engine<WholeNode.Input, NodeEffect> {
 
     /** Passes an input to the node at the loop's next turn, after all earlier ones. */
     void submit(NodeInput input) {
-        waiting.add(new Request(input));
+        execute(() -> {
+            beforeInput.accept(input);
+            accept(input);
+        });
+    }
+
+    /** Sets what runs before each input of {@link #submit}. */
+    void beforeEachInput(Consumer<NodeInput> action) {
+        beforeInput = action;
+    }
+
+    /** Performs an effect that is not the engine's. */
+    void perform(NodeEffect effect) {
+        if (out == null) execute(() -> perform(effect));
+        else out.add(effect);
     }
 
     /** Runs a task at the loop's next turn. */

@@ -1,7 +1,9 @@
 package org.quorate.core.store;
 
+import java.util.List;
 import org.quorate.ClusterConfig;
 import org.quorate.GroupMember;
+import org.quorate.NodeId;
 import org.quorate.SendResult;
 import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.SimulatedStores.Sabotage;
@@ -23,6 +25,18 @@ record ObservedGroup(ReplicaGroup group, SimulatedStores all) implements Replica
     public SendResult send(byte[] payload) {
         all.sent();
         return group.send(payload);
+    }
+
+    @Override
+    public void sendFirst(byte[] payload) {
+        all.sent();
+        group.sendFirst(payload);
+    }
+
+    @Override
+    public void sendDirectly(List<NodeId> targets, byte[] payload) {
+        all.sent();
+        group.sendDirectly(targets, payload);
     }
 
     @Override

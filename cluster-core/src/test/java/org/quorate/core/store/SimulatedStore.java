@@ -144,6 +144,7 @@ final class SimulatedStore {
             data = new ReplicatedTree(tree, true, history, watches, requests, leases);
             engine = SmallReplica.create(id, state, new CheckedTree(data, all.truth), all.keptEntries);
             driver = new ReplicaDriver(new ObservedGroup(group, all), engine, leases, this);
+            driver.accept(new ReplicaInput.AllowDirect(true));
             driver.accept(all.configuration(id));
             if (all.holders != null) return;
             watches.add("", OptionalLong.empty(), change -> all.truth.observe(() -> client.follow(change)));

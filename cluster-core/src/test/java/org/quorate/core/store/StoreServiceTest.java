@@ -279,6 +279,7 @@ class StoreServiceTest {
         try (TestCluster cluster =
                 TestCluster.start(3, (number, builder) -> builder.dataDir(data.resolve("" + number)))) {
             long version = cluster.node(1).store().put("a", "1").join().version();
+            cluster.node(2).store().latest().join(); // it learns of the commit a moment after the writer
             for (int number = 1; number <= 3; number++) cluster.kill(number);
             cluster.restart(2);
             assertThat(cluster.node(2).store().get("a").map(StoreEntry::text)).hasValue("1");

@@ -7,6 +7,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
+import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.RingId;
 import org.quorate.spi.QuorumState;
@@ -86,6 +87,14 @@ public sealed interface NodeEffect {
         @Override
         public void applyTo(Host host) {
             host.receiver().orderEnded();
+        }
+    }
+
+    /** Delivers a message of the store that has not passed the ring. The receiver owns the array. */
+    record DirectMessage(NodeId sender, byte[] message) implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.receiver().directMessage(sender, message);
         }
     }
 
@@ -285,6 +294,9 @@ public sealed interface NodeEffect {
         void orderEnded();
 
         void tokenAccepted(long atNanos);
+
+        /** By default, the node has no store. */
+        default void directMessage(NodeId sender, byte[] message) {}
 
         void barriersReached(int count);
 

@@ -90,6 +90,12 @@ public final class GroupChannel {
         return SendResult.ACCEPTED;
     }
 
+    /** Sends a message before those that wait for the event loop, and whatever the limits say. On the event loop. */
+    void sendFirst(String group, int sender, byte[] payload) {
+        if (stopped == null)
+            loopQueue.submitFirst(new NodeInput.Send(group, sender, payload, inFlight.overdraw(payload.length)));
+    }
+
     /** Completes when there is room for messages again. */
     CompletableFuture<Void> whenRoom() {
         CompletableFuture<Void> room = new CompletableFuture<>();

@@ -1,8 +1,10 @@
 package org.quorate.core.runtime.group;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -17,6 +19,9 @@ public final class InFlightMessages {
     public static final int MAX_OUTSTANDING = 8192;
     /** Maximum bytes of messages in flight. */
     public static final long MAX_OUTSTANDING_BYTES = 8L << 20;
+
+    private static final long FIRST_OVERDRAWN = 1L << 62;
+
     /** Returned instead of a ticket if a limit is reached. */
     static final long FULL = -1;
 
@@ -40,6 +45,10 @@ public final class InFlightMessages {
     private long highWaterBytes; // guarded by lock
     private int highWater; // guarded by lock
     private long refused; // guarded by lock
+    /** The sizes of the messages beyond the limits, by ticket. The store bounds them. */
+    private final Map<Long, Integer> overdrawn = new HashMap<>(); // guarded by lock
+
+    private long nextOverdrawn = FIRST_OVERDRAWN; // guarded by lock
     private long nextTicket; // guarded by lock
     private boolean awaited; // guarded by lock
     private boolean closed; // guarded by lock
@@ -69,6 +78,18 @@ public final class InFlightMessages {
         }
     }
 
+    /** Returns the ticket of a message that cannot wait for room. Its bytes count against those of the others. */
+    long overdraw(int size) {
+        lock.lock();
+        try {
+            bytes += size;
+            overdrawn.put(nextOverdrawn, size);
+            return nextOverdrawn++;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Removes a ticket. Returns its message, or null if there is no such ticket. */
     @Nullable
     Outstanding close(long ticket) {
@@ -76,9 +97,14 @@ public final class InFlightMessages {
         boolean notify;
         lock.lock();
         try {
-            message = slots[slotOf(ticket)];
-            if (message == null || message.ticket != ticket) return null;
-            remove(message);
+            if (ticket >= FIRST_OVERDRAWN) {
+                message = null;
+                bytes -= Objects.requireNonNullElse(overdrawn.remove(ticket), 0);
+            } else {
+                message = slots[slotOf(ticket)];
+                if (message == null || message.ticket != ticket) return null;
+                remove(message);
+            }
             notify = shouldNotify();
         } finally {
             lock.unlock();

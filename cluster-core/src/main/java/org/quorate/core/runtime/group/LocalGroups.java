@@ -89,6 +89,7 @@ public final class LocalGroups {
         this.loopQueue = loopQueue;
         this.channel = channel;
         this.store = new StoreGroup(new StoreMember(), config);
+        loopQueue.beforeEachInput(store::before);
     }
 
     /** Joins a group. */
@@ -170,6 +171,16 @@ public final class LocalGroups {
         @Override
         public SendResult send(byte[] payload) {
             return handle == null ? SendResult.CLOSED : handle.submit(payload, null);
+        }
+
+        @Override
+        public void sendFirst(byte[] payload) {
+            if (handle != null) channel.sendFirst(StoreGroup.NAME, handle.number(), payload);
+        }
+
+        @Override
+        public void transmit(NodeEffect.Send packet) {
+            loopQueue.transmit(packet);
         }
 
         @Override

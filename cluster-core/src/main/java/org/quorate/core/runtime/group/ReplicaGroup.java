@@ -3,6 +3,7 @@ package org.quorate.core.runtime.group;
 import java.util.List;
 import org.quorate.ClusterConfig;
 import org.quorate.GroupMember;
+import org.quorate.NodeId;
 import org.quorate.SendResult;
 import org.quorate.spi.EventLoop;
 
@@ -26,6 +27,15 @@ public interface ReplicaGroup {
      * @param payload at most {@link org.quorate.Group#MAX_MESSAGE_BYTES}; must not be changed afterwards
      */
     SendResult send(byte[] payload);
+
+    /**
+     * Multicasts like {@link #send}, but before all messages that wait for the event loop, and even if there is no room.
+     * It takes room from the others.
+     */
+    void sendFirst(byte[] payload);
+
+    /** Sends to other nodes beside the ring, with no promise. They receive it as {@link Listener#directMessage}. */
+    void sendDirectly(List<NodeId> targets, byte[] payload);
 
     /** Runs {@code listener} once when there is room for messages again, immediately if there is. */
     void onRoom(Runnable listener);
@@ -70,6 +80,12 @@ public interface ReplicaGroup {
          * @param members ascending, this one included
          */
         void view(long ring, long change, List<GroupMember> members);
+
+        /** A node has sent a message beside the ring, in any view. The receiver owns {@code payload}. */
+        default void directMessage(NodeId sender, byte[] payload) {}
+
+        /** Another part of this node is about to send through the ring. {@link #sendFirst} still gets ahead of it. */
+        default void beforeSending() {}
 
         /** A message of a member. The receiver owns {@code payload}. */
         void message(GroupMember sender, byte[] payload);

@@ -1,17 +1,25 @@
 package org.quorate.core.runtime.group;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.Group;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
+import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.SendResult;
+import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.group.GroupService;
+import org.quorate.core.protocol.wire.DirectPacket;
 import org.quorate.spi.EventLoop;
 import org.quorate.spi.QuorumState;
 
@@ -38,6 +46,12 @@ public final class StoreGroup implements ReplicaGroup {
         /** Sends a message of the member that joined last. */
         SendResult send(byte[] payload);
 
+        /** The same as {@link ReplicaGroup#sendFirst}, for the member that joined last. */
+        void sendFirst(byte[] payload);
+
+        /** Passes a packet to the transport. */
+        void transmit(NodeEffect.Send packet);
+
         /** The same as {@link ReplicaGroup#onRoom}. */
         void onRoom(Runnable listener);
 
@@ -56,6 +70,7 @@ public final class StoreGroup implements ReplicaGroup {
     private long ring;
     private long change;
     private ClusterConfig config;
+    private Set<NodeId> listed = Set.of();
     private boolean isQuorate;
     /** The ring that has the vote of the quorum device. */
     private OptionalLong votedRing = OptionalLong.empty();
@@ -68,6 +83,7 @@ public final class StoreGroup implements ReplicaGroup {
     public StoreGroup(Node node, ClusterConfig config) {
         this.node = node;
         this.config = config;
+        configure(config);
     }
 
     @Override
@@ -104,6 +120,26 @@ public final class StoreGroup implements ReplicaGroup {
     }
 
     @Override
+    public void sendFirst(byte[] payload) {
+        if (listener != null) node.sendFirst(payload);
+    }
+
+    @Override
+    public void sendDirectly(List<NodeId> targets, byte[] payload) {
+        if (!joined || self == null) return;
+        byte[] packet = new DirectPacket(self.node().value(), payload).encode();
+        // all peers are members of the view, and the transport encrypts once for all
+        if (targets.size() > 1 && targets.size() == config.nodes().size() - 1 && areListed(targets))
+            node.transmit(new NodeEffect.Send(NodeEffect.Route.OTHERS, 0, packet));
+        else for (NodeId each : targets) node.transmit(new NodeEffect.Send(NodeEffect.Route.ONE, each.value(), packet));
+    }
+
+    private boolean areListed(List<NodeId> targets) {
+        return listed.containsAll(targets)
+                && listed.contains(requireNonNull(self).node());
+    }
+
+    @Override
     public void onRoom(Runnable receiver) {
         node.onRoom(receiver);
     }
@@ -129,6 +165,7 @@ public final class StoreGroup implements ReplicaGroup {
     /** This configuration is now in force. */
     public void configure(ClusterConfig changed) {
         config = changed;
+        listed = changed.nodes().stream().map(NodeConfig::id).collect(Collectors.toSet());
     }
 
     /** The quorum decision has changed within a ring. */
@@ -185,6 +222,24 @@ public final class StoreGroup implements ReplicaGroup {
     /** A message of the group was delivered. */
     public void message(GroupMember sender, byte[] payload) {
         if (joined && listener != null) listener.message(sender, payload);
+    }
+
+    /** A message of the store has arrived beside the ring. */
+    public void directMessage(NodeId sender, byte[] payload) {
+        if (joined && listener != null) listener.directMessage(sender, payload);
+    }
+
+    /** The node's engine is about to get this request. What other members see of it must not overtake the store. */
+    public void before(NodeInput request) {
+        if (!joined || listener == null) return;
+        boolean reachesOthers = request instanceof NodeInput.Send send
+                ? !send.group().equals(NAME)
+                : request instanceof NodeInput.JoinGroup
+                        || request instanceof NodeInput.LeaveGroup
+                        || request instanceof NodeInput.Reload
+                        || request instanceof NodeInput.QuorumRequest
+                        || request instanceof NodeInput.Leave;
+        if (reachesOthers) listener.beforeSending();
     }
 
     /** The {@code count} oldest barriers were reached. */

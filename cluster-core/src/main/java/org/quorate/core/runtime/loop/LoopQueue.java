@@ -3,11 +3,13 @@ package org.quorate.core.runtime.loop;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.LinkStatus;
 import org.quorate.core.protocol.NodeInput;
+import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.spi.EventLoop;
 
 /**
@@ -31,6 +33,7 @@ public final class LoopQueue implements EventLoop {
     private final ArrayDeque<Request> early = new ArrayDeque<>(); // guarded by lock
 
     private volatile @Nullable Running running; // changed under lock
+    private volatile Consumer<NodeInput> beforeInput = input -> {};
     private boolean closed; // guarded by lock
 
     @Override
@@ -48,7 +51,26 @@ public final class LoopQueue implements EventLoop {
 
     /** Passes an input to the engine. */
     public void submit(NodeInput input) {
-        add(driver -> driver.submit(input));
+        add(driver -> {
+            driver.run(() -> beforeInput.accept(input));
+            driver.submit(input);
+        });
+    }
+
+    /** Sets what runs on the event loop before each input of {@link #submit(NodeInput)}. Call it before {@link #open}. */
+    public void beforeEachInput(Consumer<NodeInput> action) {
+        beforeInput = action;
+    }
+
+    /** Passes an input to the engine before those that wait. On the event loop. */
+    public void submitFirst(NodeInput input) {
+        running().driver.submit(input);
+    }
+
+    /** Passes a packet to the transport. On the event loop. */
+    public void transmit(NodeEffect.Send packet) {
+        NodeDriver driver = running().driver;
+        if (!driver.isStopped()) driver.send(packet);
     }
 
     /** Passes an input to the engine that is created on the event loop. */
