@@ -37,6 +37,15 @@ public interface StoreStatus {
     /** Returns the size of all values in bytes. */
     long bytes();
 
+    /**
+     * Returns the node that orders the changes in the present membership. Changes are fastest there, and all wait while
+     * it hangs. Empty while the ring orders them: for a moment after each change of the membership, and while a member
+     * has an earlier release or {@link ClusterManager.Builder#storeOnRing}.
+     */
+    default Optional<NodeId> sequencer() {
+        return Optional.empty();
+    }
+
     /** Returns the replicas in the order of their nodes. */
     List<StoreReplica> replicas();
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.quorate.NodeId;
 import org.quorate.StoreReplica;
 import org.quorate.StoreStatus;
 import org.quorate.core.store.replica.DurableState;
@@ -19,12 +20,16 @@ record StatusSnapshot(
         int entries,
         long bytes,
         List<StoreReplica> replicas,
+        Optional<NodeId> sequencer,
         Optional<Instant> readOnlySince)
         implements StoreStatus {
     /** Returns the state while the replica is replaced by an empty one. */
     static StatusSnapshot replaced(Tree tree, String diskProblem) {
         String problem = "this node's replica is being replaced";
-        return of(new ReplicaStatus(DurableState.NO_STORE, false, problem, List.of()), tree, diskProblem);
+        return of(
+                new ReplicaStatus(DurableState.NO_STORE, false, problem, List.of(), Optional.empty()),
+                tree,
+                diskProblem);
     }
 
     /** {@code diskProblem} is empty if this node can write its replica. */
@@ -41,11 +46,14 @@ record StatusSnapshot(
                 tree.entries(),
                 tree.bytes(),
                 replica.replicas(),
+                replica.sequencer(),
                 Optional.empty());
     }
 
     /** Returns a copy that has been read-only since {@code time}, unless it is writable. */
     StatusSnapshot interruptedAt(Optional<Instant> time) {
-        return isWritable ? this : new StatusSnapshot(false, message, id, version, entries, bytes, replicas, time);
+        return isWritable
+                ? this
+                : new StatusSnapshot(false, message, id, version, entries, bytes, replicas, sequencer, time);
     }
 }

@@ -194,11 +194,6 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         if (session != null) session.mark(out);
     }
 
-    /** Returns the node that orders the entries; empty if the ring does. */
-    public Optional<NodeId> sequencer() {
-        return session == null ? Optional.empty() : session.sequencer();
-    }
-
     private void onWritten(Effects<ReplicaEffect> out) {
         LogChange change = replica.log.written();
         diskDeadline = NEVER;

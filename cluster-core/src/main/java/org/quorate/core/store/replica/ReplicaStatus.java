@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,8 +24,10 @@ import org.quorate.StoreReplica.State;
  * @param isWritable whether changes are possible
  * @param problem why they are not; empty if they are
  * @param replicas all known replicas in the order of their nodes
+ * @param sequencer the node that orders the entries; empty if the ring does
  */
-public record ReplicaStatus(UUID store, boolean isWritable, String problem, List<StoreReplica> replicas) {
+public record ReplicaStatus(
+        UUID store, boolean isWritable, String problem, List<StoreReplica> replicas, Optional<NodeId> sequencer) {
     private static final String CONTINUE = "run 'quorate store continue' on the node with the highest version";
     private static final String START_OR_CONTINUE =
             "; start these nodes, or if their data is lost for good, " + CONTINUE;
@@ -35,7 +38,11 @@ public record ReplicaStatus(UUID store, boolean isWritable, String problem, List
         UUID store = session == null ? replica.log.store() : session.store();
         List<StoreReplica> replicas = replicas(replica, session);
         return new ReplicaStatus(
-                store, isWritable, isWritable ? "" : problem(replica, session, replicas, names), replicas);
+                store,
+                isWritable,
+                isWritable ? "" : problem(replica, session, replicas, names),
+                replicas,
+                session == null ? Optional.empty() : session.sequencer());
     }
 
     private static List<StoreReplica> replicas(Replica replica, @Nullable ViewSession session) {

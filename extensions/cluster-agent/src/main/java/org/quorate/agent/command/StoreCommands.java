@@ -17,6 +17,7 @@ import org.quorate.ClusterStore;
 import org.quorate.Commit;
 import org.quorate.ImportOptions;
 import org.quorate.ImportReport;
+import org.quorate.NodeId;
 import org.quorate.Registration;
 import org.quorate.StoreAdmin;
 import org.quorate.StoreChange;
@@ -277,6 +278,9 @@ final class StoreCommands {
                                         .put("voter", each.isVoter())
                                         .put("state", each.state().name()))
                                 .toList())
+                .putNumber(
+                        "sequencer",
+                        status.sequencer().stream().mapToLong(NodeId::value).findFirst())
                 .put("text", StoreText.status(status));
     }
 }

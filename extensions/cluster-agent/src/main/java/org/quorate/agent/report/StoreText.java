@@ -20,6 +20,9 @@ public final class StoreText {
                     each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '));
         return status.message() + "\n"
                 + "Version " + status.version() + ": " + status.entries() + " entries, " + status.bytes() + " bytes\n"
+                + status.sequencer()
+                        .map(node -> "Sequencer: node " + node + "\n")
+                        .orElse("")
                 + (status.replicas().isEmpty() ? "" : "\n" + table);
     }
 
