@@ -65,6 +65,11 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
     private boolean resolveLater;
 
     @Option(
+            names = "--store-on-ring",
+            description = "keep the changes of the whole cluster's store in one order with group messages; slower")
+    private boolean storeOnRing;
+
+    @Option(
             names = "--attribute",
             paramLabel = "NAME=VALUE",
             description = "publish this to the other members; repeatable")
@@ -156,6 +161,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         if (conf != null) builder.config(conf);
         if (nodeId != null) builder.nodeId(nodeId);
         if (resolveLater) builder.resolveLater();
+        if (storeOnRing) builder.storeOnRing();
         if (leaseTime != null) builder.leaseTime(leaseTime);
         replica.describeNode(builder);
         attributes.forEach(builder::attribute);
