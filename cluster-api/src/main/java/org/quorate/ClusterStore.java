@@ -31,6 +31,10 @@ import java.util.concurrent.CompletableFuture;
  * follow within milliseconds, or when this node is connected again. {@link #latest} waits for them. A new node
  * has no entries until it has received them, which {@link ClusterManager#whenReady} waits for.
  *
+ * <p><b>Groups.</b> If a node has seen a change and then sends a group message or request, each receiver whose store is
+ * writable has that change when it gets the message. The reverse is not promised: a change can overtake an earlier
+ * message, unless the cluster keeps {@linkplain ClusterManager.Builder#storeOnRing the store on the ring}.
+ *
  * <p><b>Values below {@link #EPHEMERAL}</b> disappear when the node that wrote them stops, fails or is cut off. So they
  * show which services are running, and where. The directories that were created for them go with their last entry,
  * unless they were named in {@link Transaction#createDirectory}.
@@ -71,8 +75,9 @@ public interface ClusterStore {
     StoreSnapshot snapshot();
 
     /**
-     * Returns a version that contains every change that was complete before this call, on any node. Costs no message,
-     * but one or two rounds of the cluster's token. Fails with {@link ClusterException.Code#READ_ONLY} if this node is
+     * Returns a version that contains every change that was complete before this call, on any node. Takes one round
+     * trip to a majority of the replicas, or without a {@linkplain StoreStatus#sequencer sequencer} one or two rounds of
+     * the cluster's token. Fails with {@link ClusterException.Code#READ_ONLY} if this node is
      * not connected to a majority of the replicas before the timeout expires.
      */
     CompletableFuture<StoreSnapshot> latest();

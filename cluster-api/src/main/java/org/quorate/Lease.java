@@ -34,9 +34,9 @@ public interface Lease extends AutoCloseable {
     Duration remaining();
 
     /**
-     * Completes if the lock was still held at some moment after this call. Relies on no clock, and takes up to two
-     * rounds of the cluster's token. Fails with {@link ClusterException.Code#LEASE_LOST} if the lease has ended, or
-     * like {@link ClusterStore#latest}.
+     * Completes if the lock was still held at some moment after this call. Relies on no clock, and takes as long as
+     * {@link ClusterStore#latest}. Fails with {@link ClusterException.Code#LEASE_LOST} if the lease has ended, or
+     * like that method.
      */
     CompletableFuture<Void> verify();
 
