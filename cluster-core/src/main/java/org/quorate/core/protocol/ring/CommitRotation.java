@@ -42,6 +42,15 @@ final class CommitRotation {
     }
 
     /**
+     * Returns whether a full token shows that copies of a token have no effect on any member. Each node that ignores
+     * them counts itself in the retrans flag, if all before it have. Corosync and earlier releases start that field at
+     * 0 and pass it on unchanged. So the answer comes from the very processes that form this ring.
+     */
+    static boolean allIgnoreCopies(CommitToken token) {
+        return token.retransFlag() == token.addresses().size();
+    }
+
+    /**
      * Fills in the next entry. Among the nodes that come from the same old ring, one that has received less than
      * another does not have all messages.
      *
@@ -64,7 +73,7 @@ final class CommitRotation {
                 token.target(),
                 token.tokenSeq(),
                 token.ringId(),
-                token.retransFlag(),
+                token.retransFlag() == index ? index + 1 : token.retransFlag(),
                 index + 1,
                 token.addresses(),
                 entries);

@@ -21,6 +21,7 @@ final class Forming {
     private List<Integer> transitional = List.of();
     private boolean originatedToken;
     private boolean receivedAll = true;
+    private long committedAtNanos;
 
     Forming(RingState state) {
         this.state = state;
@@ -73,6 +74,7 @@ final class Forming {
         state.next = successor(state.newMembers);
 
         state.phase = RingPhase.COMMIT;
+        committedAtNanos = state.nowNanos;
         state.deadlines.cancel(Timer.JOIN);
         state.deadlines.cancel(Timer.CONSENSUS);
         out.add(new RingEffect.Persist(state.ringId.sequence()));
@@ -115,6 +117,9 @@ final class Forming {
         state.tokenVisit.startRecovery(begin.message(), toSend, receivedAll);
         state.unchangedTokens = 0;
         state.phase = RingPhase.RECOVERY;
+        if (state.next != state.self && CommitRotation.allIgnoreCopies(token))
+            state.earlyRepeats.enable(state.nowNanos - committedAtNanos);
+        state.earlyRepeats.passed(state.nowNanos);
         state.armToken();
         state.armRetransmit();
     }
@@ -125,6 +130,8 @@ final class Forming {
                 .firstToken(state.next, state.ringId, state.numbers.of(state.ringId))
                 .encode();
         state.resendToken(out);
+        state.earlyRepeats.arrived(state.nowNanos);
+        state.earlyRepeats.passed(state.nowNanos);
         state.armToken();
         state.armRetransmit();
     }

@@ -37,6 +37,7 @@ final class Gathering {
             out.add(RingEffect.note(false, "looking for a new ring: " + why));
         state.count("ring.gathers");
         state.discardTokens = true;
+        state.earlyRepeats.disable();
         forming.startOver();
         state.candidates.startConsensus();
         state.phase = RingPhase.GATHER;

@@ -14,6 +14,8 @@ final class RingDeadlines {
         TOKEN_WARNING,
         /** Send the last token again. */
         RETRANSMIT,
+        /** The token has taken much longer than its last rotations: repeat it early. */
+        OVERDUE,
         /** The token is late on a busy ring: also send it over the other links. */
         ELSEWHERE,
         /** Pass on a token that was held on an idle ring. */

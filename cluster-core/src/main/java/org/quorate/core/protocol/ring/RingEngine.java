@@ -250,6 +250,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
                 state.repeatToken(out);
                 state.armRetransmit();
             }
+            case OVERDUE -> tokenPassing.onOverdue(out);
             case ELSEWHERE -> {
                 if (state.phase != RingPhase.OPERATIONAL || state.lastToken == null || state.next == state.self) return;
                 state.count("ring.tokens-elsewhere");

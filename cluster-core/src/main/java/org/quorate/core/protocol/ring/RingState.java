@@ -26,6 +26,7 @@ final class RingState {
 
     final int self;
     final RingDeadlines deadlines = new RingDeadlines();
+    final EarlyRepeats earlyRepeats = new EarlyRepeats(deadlines);
     final MessageOrder order = new MessageOrder();
     final TokenVisit tokenVisit;
     final RingNumbers numbers;

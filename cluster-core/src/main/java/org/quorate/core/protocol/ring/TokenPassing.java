@@ -27,6 +27,12 @@ final class TokenPassing {
     private int lastSeqSeen;
     private boolean held;
 
+    /** Whether the last accepted token showed no new message, and this node added none. */
+    private boolean quiet;
+
+    /** Whether something has waited for the token since it was last here. */
+    private boolean wanted;
+
     TokenPassing(RingState state, Forming forming, Gathering gathering, PauseCheck pauseCheck) {
         this.state = state;
         this.forming = forming;
@@ -36,13 +42,20 @@ final class TokenPassing {
 
     void onToken(Token token, Effects<RingEffect> out) {
         if (state.discardTokens) return;
+        boolean copy = !token.ringId().equals(state.ringId)
+                || SequenceNumbers.lessOrEqual(token.tokenSeq(), state.lastTokenSeq);
+        if (copy && state.earlyRepeats.isEnabled()) {
+            state.count("ring.token-duplicates");
+            return;
+        }
+        int seqBefore = lastSeqSeen;
         noteActivity(token.seq());
         int limit = state.config.seqnoUnchanged();
         boolean representative = state.isRepresentative();
         held = representative ? state.unchangedTokens > limit : state.unchangedTokens >= limit;
         boolean forward = !(representative && held);
         if (state.phase != RingPhase.OPERATIONAL && state.phase != RingPhase.RECOVERY) return;
-        if (!token.ringId().equals(state.ringId) || SequenceNumbers.lessOrEqual(token.tokenSeq(), state.lastTokenSeq)) {
+        if (copy) {
             state.count("ring.token-duplicates");
             return;
         }
@@ -54,7 +67,11 @@ final class TokenPassing {
         boolean recovering = state.phase == RingPhase.RECOVERY;
         TokenVisit.Outcome outcome =
                 state.tokenVisit.visit(token, state.ringId, recovering, state.syncing, state.next, out);
-        if (outcome.busy() && held && state.config.cancelHoldOnRetransmit()) {
+        quiet = outcome.token().seq() == seqBefore;
+        // A message that was sent with the last token before a hold could not be requested until the hold ends.
+        boolean active =
+                (!quiet && state.earlyRepeats.isEnabled()) || (outcome.busy() && state.config.cancelHoldOnRetransmit());
+        if (held && active) {
             held = false;
             forward = true;
         }
@@ -70,6 +87,9 @@ final class TokenPassing {
             pauseCheck.stamp();
         }
         if (forward) out.add(RingEffect.send(Route.ONE, state.next, packet));
+        wanted = false;
+        state.earlyRepeats.arrived(state.nowNanos);
+        if (!held) state.earlyRepeats.passed(state.nowNanos);
         if (state.phase == RingPhase.OPERATIONAL) state.order.deliverReady(out);
         if (!recovering) out.add(ACCEPTED);
         if (roundTrips.isAwaited()) continueRoundTrips(recovering, token.seq(), out);
@@ -95,7 +115,7 @@ final class TokenPassing {
         if (roundTrips.isAwaited()) wantToken(out);
     }
 
-    /** Counts the tokens whose sequence did not change, repeated ones included. */
+    /** Counts the tokens whose sequence did not change, copies included unless the ring ignores them. */
     private void noteActivity(int seq) {
         if (seq == lastSeqSeen) {
             if (state.isRepresentative() && !state.deadlines.isSet(Timer.MERGE) && !state.isComplete())
@@ -129,14 +149,33 @@ final class TokenPassing {
         state.unchangedTokens = 0;
         if (state.isRepresentative() && state.phase != RingPhase.GATHER && state.lastToken != null) {
             state.resendToken(out);
-            state.armRetransmit();
+            // Repeated cancels must not put off the repeat that goes over all links.
+            if (!state.earlyRepeats.isOverdue()) state.armRetransmit();
         }
+        // The token of the last idle rotation may have been lost behind this node.
+        if (!state.earlyRepeats.isWaiting()) state.earlyRepeats.asked(state.nowNanos);
     }
 
     /** Releases the token of an idle ring, because frames or requests are waiting for it. */
     void wantToken(Effects<RingEffect> out) {
-        if (!held) return;
+        // After a lost hold cancel, the representative may hold the token although this node does not expect it to.
+        boolean mayBeHeld = held || (quiet && !wanted && state.earlyRepeats.isOverdue());
+        wanted = true;
+        if (!mayBeHeld) return;
         held = false;
+        cancelHold(out);
+        state.earlyRepeats.asked(state.nowNanos);
+    }
+
+    /** Repeats what may have been lost: the token, over its usual link, and this node's hold cancel. */
+    void onOverdue(Effects<RingEffect> out) {
+        if (!state.earlyRepeats.expire(state.nowNanos, state.timers.tokenRetransmitNanos())) return;
+        state.count("ring.early-repeats");
+        state.resendToken(out);
+        if (wanted && quiet && state.phase == RingPhase.OPERATIONAL) cancelHold(out);
+    }
+
+    private void cancelHold(Effects<RingEffect> out) {
         out.add(RingEffect.send(Route.ALL, new HoldCancel(state.self, 0, state.ringId).encode()));
     }
 }

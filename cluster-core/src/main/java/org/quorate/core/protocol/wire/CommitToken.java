@@ -14,7 +14,7 @@ import org.quorate.RingId;
  * <tr><th>offset</th><th>size</th><th>field</th></tr>
  * <tr><td>13</td><td>4</td><td>token seq: increased before every send; not used for filtering</td></tr>
  * <tr><td>17</td><td>12</td><td>id of the new ring</td></tr>
- * <tr><td>29</td><td>4</td><td>retrans flag, 0, unused</td></tr>
+ * <tr><td>29</td><td>4</td><td>retrans flag: unused by Corosync; the number of members, from the first on, that ignore copies of a token</td></tr>
  * <tr><td>33</td><td>4</td><td>member index: the number of entries filled in, 0 to n</td></tr>
  * <tr><td>37</td><td>4</td><td>n, 1 to 384</td></tr>
  * <tr><td>41</td><td>4 n</td><td>members: node ids, ascending</td></tr>
