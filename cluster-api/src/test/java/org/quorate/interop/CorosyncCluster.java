@@ -199,9 +199,17 @@ public final class CorosyncCluster implements AutoCloseable {
 
     /** Starts a process on a host; its output is appended to {@code log}. */
     public HostProcess spawn(int host, Path log, String... command) {
+        return launch(host, log, "nsenter -t " + holder(host) + " -m -n -- " + words(command));
+    }
+
+    /** Starts a process on no host. It finds the network of host I in {@code /run/netns/hI}. */
+    public HostProcess spawnBetweenHosts(Path log, String... command) {
+        return launch(0, log, words(command));
+    }
+
+    private HostProcess launch(int host, Path log, String line) {
         logs.add(log);
-        String pid = root("nsenter -t " + holder(host) + " -m -n -- " + words(command) + " </dev/null >>"
-                + Sandbox.quote(log.toString()) + " 2>&1 & echo $!");
+        String pid = root(line + " </dev/null >>" + Sandbox.quote(log.toString()) + " 2>&1 & echo $!");
         return new HostProcess(sandbox, host, pidIn(pid.strip()), log);
     }
 

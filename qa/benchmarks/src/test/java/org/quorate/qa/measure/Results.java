@@ -1,7 +1,7 @@
 package org.quorate.qa.measure;
 
+import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +10,15 @@ import org.quorate.agent.json.JsonObject;
 /** Prints a line of JSON for each measurement, and at the end the median, the least and the greatest result. */
 final class Results {
     private final Map<String, Map<String, List<Double>>> results = new LinkedHashMap<>();
+    private final PrintStream out;
+
+    Results() {
+        this(System.out);
+    }
+
+    Results(PrintStream out) {
+        this.out = out;
+    }
 
     void report(String what, Map<String, Double> figures) {
         JsonObject line = JsonObject.withSchema().put("what", what);
@@ -19,18 +28,23 @@ final class Results {
                     .computeIfAbsent(name, each -> new ArrayList<>())
                     .add(value);
         });
-        System.out.println(line);
+        out.println(line);
+    }
+
+    /** Returns what was reported for a figure, in that order. */
+    Series series(String what, String name) {
+        return new Series(List.copyOf(results.getOrDefault(what, Map.of()).getOrDefault(name, List.of())));
     }
 
     void summary() {
         results.forEach((what, figures) -> figures.forEach((name, values) -> {
-            Collections.sort(values);
-            System.out.println(JsonObject.withSchema()
+            Series series = new Series(values);
+            out.println(JsonObject.withSchema()
                     .put("what", what)
                     .put("runs", values.size())
-                    .put(name, round(values.get(values.size() / 2)))
-                    .put("least", round(values.get(0)))
-                    .put("greatest", round(values.get(values.size() - 1))));
+                    .put(name, round(series.median()))
+                    .put("least", round(series.least()))
+                    .put("greatest", round(series.greatest())));
         }));
     }
 

@@ -1,0 +1,202 @@
+package org.quorate.qa.measure;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.quorate.interop.Await;
+import org.quorate.interop.ClusterLayout;
+import org.quorate.interop.CorosyncCluster;
+import org.quorate.interop.HostProcess;
+import org.quorate.qa.Project;
+import org.quorate.qa.interop.ControlSocket;
+import org.quorate.qa.interop.Relay;
+import org.quorate.qa.measure.node.LoadNode;
+import org.quorate.qa.measure.node.LoadNode.Operation;
+import org.quorate.qa.measure.node.LoadNode.Role;
+
+/** A cluster of one product, on hosts and a network of its own. Each host runs a {@link LoadNode}. */
+final class NetworkSide implements AutoCloseable {
+    /** Where a built checkout has its jars. */
+    static final String JARS = "examples/target/lib";
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    enum Product {
+        QUORATE("Quorate"),
+        ETCD("etcd"),
+        RAFT("jgroups-raft"),
+        RELEASE("release");
+
+        final String title;
+
+        Product(String title) {
+            this.title = title;
+        }
+    }
+
+    final Product product;
+    private final NetworkOptions options;
+    private final CorosyncCluster cluster;
+    private final List<ControlSocket> nodes = new ArrayList<>();
+    /** The processes that have the replicas. */
+    private final List<HostProcess> members = new ArrayList<>();
+
+    private Relay network;
+
+    NetworkSide(Product product, int hosts, NetworkOptions options) {
+        this.product = product;
+        this.options = options;
+        cluster = CorosyncCluster.start(ClusterLayout.of(hosts).withLinks(1).withDaemons());
+    }
+
+    /** Starts the nodes and waits until all are ready. */
+    void start() throws IOException, URISyntaxException {
+        network = new Relay(cluster);
+        for (int host : hosts()) {
+            Path directory = cluster.hostFolder(host);
+            String[] java = java(host);
+            ControlSocket node = new ControlSocket(
+                    directory.resolve(LoadNode.SOCKET), () -> cluster.spawn(host, directory.resolve("node.log"), java));
+            nodes.add(node);
+            members.add(
+                    product == Product.ETCD
+                            ? cluster.spawn(host, directory.resolve("etcd.log"), etcd(host))
+                            : node.process());
+            if (product == Product.RAFT && host == 1) node.ask("role").join(); // the others then find a coordinator
+        }
+        int unused = leader();
+    }
+
+    private String[] java(int host) throws URISyntaxException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + Project.EXAMPLES.resolve("jvm.options"),
+                "-Xms256m",
+                "-Xmx256m",
+                "-Djava.net.preferIPv4Stack=true",
+                "-Dio.netty.machineId=02:00:00:00:00:01", // a TUN device has no hardware address
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
+        if (product == Product.QUORATE) options.jvm().forEach(each -> command.add(each.replace("%h", "" + host)));
+        Path own = Path.of(LoadNode.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        String classPath = product == Product.RELEASE
+                ? own + File.pathSeparator + options.release().resolve(JARS) + "/*"
+                : System.getProperty("java.class.path");
+        command.addAll(List.of("-cp", classPath, LoadNode.class.getName(), product.title));
+        command.addAll(List.of(cluster.hostFolder(host).toString(), "" + host));
+        hosts().forEach(each -> command.add(cluster.layout().address(each, 0)));
+        return command.toArray(String[]::new);
+    }
+
+    private String[] etcd(int host) {
+        String clients = "http://127.0.0.1:" + LoadNode.ETCD_PORT;
+        return new String[] {
+            options.etcd(),
+            "--name=h" + host,
+            "--data-dir=" + cluster.hostFolder(host).resolve("data"),
+            "--listen-client-urls=" + clients,
+            "--advertise-client-urls=" + clients,
+            "--listen-peer-urls=" + peer(host),
+            "--initial-advertise-peer-urls=" + peer(host),
+            "--initial-cluster="
+                    + hosts().stream()
+                            .map(each -> "h" + each + "=" + peer(each))
+                            .collect(Collectors.joining(","))
+        };
+    }
+
+    private String peer(int host) {
+        return "http://" + cluster.layout().address(host, 0) + ":" + (LoadNode.ETCD_PORT + 1);
+    }
+
+    List<Integer> hosts() {
+        return IntStream.rangeClosed(1, cluster.layout().hosts()).boxed().toList();
+    }
+
+    Relay network() {
+        return network;
+    }
+
+    /** Returns a directory on the disk of the replicas. */
+    Path directory() {
+        return cluster.hostFolder(1);
+    }
+
+    /** Waits until all nodes are ready. Returns the host of the leader or sequencer. */
+    int leader() {
+        List<Role> roles = Await.value(
+                LIMIT,
+                product.title + " is ready",
+                () -> cluster.report(20),
+                () -> Optional.of(askAll("role").map(Role::valueOf).toList()),
+                all -> !all.contains(Role.STARTING) && Collections.frequency(all, Role.LEADER) == 1);
+        return roles.indexOf(Role.LEADER) + 1;
+    }
+
+    /** Returns how long the JIT compilers of all nodes have worked. */
+    Duration compiled() {
+        return Duration.ofMillis(askAll("compiled").mapToLong(Long::parseLong).sum());
+    }
+
+    private Stream<String> askAll(String line) {
+        return nodes.stream().map(node -> node.ask(line)).toList().stream().map(CompletableFuture::join);
+    }
+
+    /**
+     * Runs clients, which are spread over {@code hosts}, for {@code duration}. A quarter of that time comes before and
+     * does not count, so that caches and TCP's windows have recovered from the other sides' turns.
+     */
+    StoreLoad run(Operation operation, List<Integer> hosts, int clients, Duration duration, Duration longestRest) {
+        long from = System.nanoTime() + duration.toNanos() / 4;
+        List<CompletableFuture<String>> answers = new ArrayList<>();
+        for (int i = 0; i < hosts.size(); i++) {
+            int share = (clients + i) / hosts.size();
+            answers.add(nodes.get(hosts.get(i) - 1)
+                    .ask(operation + " " + share + " " + from + " " + (from + duration.toNanos()) + " "
+                            + longestRest.toNanos()));
+        }
+        long[] nanos = answers.stream()
+                .flatMap(answer -> Stream.of(answer.join().split(" ")))
+                .mapToLong(Long::parseLong)
+                .sorted()
+                .toArray();
+        return new StoreLoad(nanos, duration);
+    }
+
+    /** Stops the process with the replica of a host for a while. */
+    void pause(int host, Duration duration) {
+        members.get(host - 1).signal("STOP");
+        Await.pass(duration);
+        members.get(host - 1).signal("CONT");
+    }
+
+    /** Lets the JVMs exit, so that they can write their profiles. Prints Quorate's warnings. */
+    @Override
+    public void close() {
+        try (cluster) {
+            nodes.forEach(ControlSocket::close);
+            if (product == Product.QUORATE)
+                for (HostProcess member : members) {
+                    int unused = member.awaitExit(LIMIT);
+                    member.lines().stream()
+                            .filter(line -> line.contains("WARN") || line.contains("ERROR"))
+                            .limit(10)
+                            .forEach(line -> System.err.println("host " + member.host() + ": " + line));
+                }
+            if (network != null) network.close();
+        }
+    }
+}

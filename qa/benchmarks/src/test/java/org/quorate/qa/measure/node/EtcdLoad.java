@@ -1,0 +1,36 @@
+package org.quorate.qa.measure.node;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Clients of the member of etcd on the same host. Each has one connection, and one lease for all its locks. */
+final class EtcdLoad extends LoadNode {
+    private final Map<String, EtcdClient> clients = new HashMap<>();
+    private final Map<String, Long> leases = new HashMap<>();
+
+    @Override
+    Role role() {
+        try (EtcdClient etcd = new EtcdClient(ETCD_PORT)) {
+            return etcd.role();
+        } catch (IOException notYet) {
+            return Role.STARTING;
+        }
+    }
+
+    @Override
+    Call call(Operation operation, String client) throws IOException {
+        if (!clients.containsKey(client)) clients.put(client, new EtcdClient(ETCD_PORT));
+        EtcdClient etcd = clients.get(client);
+        return switch (operation) {
+            case WRITE -> () -> etcd.put(client, value);
+            case READ -> () -> etcd.get(client);
+            case LOCK -> {
+                if (!leases.containsKey(client)) leases.put(client, etcd.grantLease());
+                long lease = leases.get(client);
+                yield () -> etcd.lock("lock-" + client, lease).close();
+            }
+            case SEND -> throw new UnsupportedOperationException(operation.name());
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package org.quorate.qa.measure.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.Writer;
+import java.lang.management.ManagementFactory;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * The application on one host of a cluster that is measured. It answers each line of its control socket with one line.
+ *
+ * <pre>
+ * role                                   a {@link Role}
+ * compiled                               the milliseconds that the JIT compilers have worked
+ * OPERATION CLIENTS FROM UNTIL REST      the nanoseconds that each call took
+ * </pre>
+ *
+ * <p>The clients start at once, and rest for up to REST nanoseconds before each call. Calls that end before FROM do not
+ * count, and the first call that ends after UNTIL is a client's last. Both are values of {@link System#nanoTime}, which
+ * all processes of a Linux machine share.
+ *
+ * <p>Arguments: PRODUCT DIRECTORY HOST ADDRESS...
+ */
+public abstract class LoadNode {
+    /** The name of the control socket in DIRECTORY. */
+    public static final String SOCKET = "control";
+
+    /** The port at which etcd serves its clients, on the loopback of each host. */
+    public static final int ETCD_PORT = 2379;
+
+    public enum Role {
+        STARTING,
+        LEADER,
+        FOLLOWER
+    }
+
+    public enum Operation {
+        /** Replaces a value of 1 KiB. */
+        WRITE,
+        /** Reads the newest value. */
+        READ,
+        /** Acquires and releases a lock that nobody else wants. */
+        LOCK,
+        /** Sends 64 bytes to a group, and waits for their delivery at the sender. */
+        SEND
+    }
+
+    /** Returns when its result is there. */
+    interface Call {
+        void run() throws Exception;
+    }
+
+    final byte[] value = new byte[1024];
+
+    abstract Role role() throws Exception;
+
+    /** Prepares an operation for one thread. Each client has its own value and lock. */
+    abstract Call call(Operation operation, String client) throws Exception;
+
+    /** Runs a node until its control socket is closed. */
+    public static void main(String[] args) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
+        Path directory = Path.of(args[1]);
+        int host = Integer.parseInt(args[2]);
+        SocketChannel control = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve(SOCKET)));
+        LoadNode node = switch (args[0]) {
+            case "etcd" -> new EtcdLoad();
+            case "jgroups-raft" -> new RaftLoad(directory, host, List.of(args).subList(3, args.length));
+            default -> new QuorateLoad(directory, args.length - 3);
+        };
+        ExecutorService threads = Executors.newCachedThreadPool();
+        BufferedReader commands = new BufferedReader(Channels.newReader(control, UTF_8));
+        Writer answers = Channels.newWriter(control, UTF_8);
+        for (String line = commands.readLine(); line != null; line = commands.readLine())
+            answers.append(node.answer(line.split(" "), host, threads))
+                    .append('\n')
+                    .flush();
+        System.exit(0);
+    }
+
+    private String answer(String[] words, int host, ExecutorService threads) throws Exception {
+        if (words[0].equals("role")) return role().name();
+        if (words[0].equals("compiled"))
+            return "" + ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+        List<Callable<LongStream>> clients = new ArrayList<>();
+        for (int i = 0; i < Integer.parseInt(words[1]); i++) {
+            Call call = call(Operation.valueOf(words[0]), "h" + host + "c" + i);
+            clients.add(
+                    () -> repeat(call, Long.parseLong(words[2]), Long.parseLong(words[3]), Long.parseLong(words[4])));
+        }
+        ThreadLocalRandom.current().nextBytes(value);
+        List<String> times = new ArrayList<>();
+        for (Future<LongStream> client : threads.invokeAll(clients))
+            times.add(client.get().mapToObj(Long::toString).collect(Collectors.joining(" ")));
+        return String.join(" ", times);
+    }
+
+    private static LongStream repeat(Call call, long from, long until, long restNanos) throws Exception {
+        LongStream.Builder nanos = LongStream.builder();
+        long end;
+        do {
+            if (restNanos > 0) LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(restNanos));
+            long start = System.nanoTime();
+            call.run();
+            end = System.nanoTime();
+            if (end >= from) nanos.add(end - start);
+        } while (end < until);
+        return nanos.build();
+    }
+}
