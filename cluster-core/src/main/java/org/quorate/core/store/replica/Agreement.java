@@ -162,11 +162,6 @@ class Agreement {
                 && senders.values().stream().map(GroupMember::node).distinct().count() == members.size();
     }
 
-    /** Whether the entry with this position continues the log. */
-    boolean isNext(long position) {
-        return position == length + 1;
-    }
-
     /** Appends the entry to which the sequencer has given the next position. Acknowledgements can be ahead of it. */
     void follow(LogEntry entry) {
         length++;
@@ -189,16 +184,6 @@ class Agreement {
         committed = known;
         electorate = electorate.committed(committed);
         advance();
-    }
-
-    /** Overridden by tests, like the rules. */
-    Proposer newProposer(DirectLimits limits) {
-        return new Proposer(limits);
-    }
-
-    /** Overridden by tests, like the rules. */
-    Queries newQueries(Replica replica, Outlet outlet, List<NodeId> others) {
-        return new Queries(replica, this, outlet, others);
     }
 
     /** Commits what a majority of the voters has on disk in this epoch. */

@@ -75,7 +75,7 @@ final class DirectPath {
         outlet = new Outlet(store, agreement.view(), replica.limits.rules());
         tail = new Tail(agreement, outlet, limits);
         proposals = new Proposals(sequencer, outlet, limits);
-        queries = agreement.newQueries(replica, outlet, others);
+        queries = new Queries(replica, agreement, outlet, others);
         reception = new Reception(sequencer, agreement, outlet, limits);
         lead = !sequencer.equals(replica.node)
                 ? null
@@ -86,6 +86,16 @@ final class DirectPath {
 
     NodeId sequencer() {
         return sequencer;
+    }
+
+    /** Returns the size of the entries that are kept because some member may lack them. */
+    long backlogBytes() {
+        return tail.entries().bytes(0, agreement.length());
+    }
+
+    /** Returns the size of the entries and proposals that have arrived but are not in the log yet. */
+    long waitingBytes() {
+        return lead == null ? reception.earlyBytes() : lead.sequencer.waitingBytes();
     }
 
     void propose(LogEntry entry) {

@@ -9,7 +9,7 @@ import org.quorate.core.store.replica.DirectMessage.Proposal;
 import org.quorate.core.store.replica.DirectMessage.Propose;
 
 /** The proposals of one member as the sequencer has them. It takes them in the order of their indexes. */
-class Proposer {
+final class Proposer {
     private final long maxBytes;
     private final SortedMap<Long, Proposal> waiting = new TreeMap<>();
     private long waitingBytes;
@@ -47,14 +47,14 @@ class Proposer {
         return waitingBytes - beyond < maxBytes || index == taken + 1;
     }
 
-    boolean isNext(long index) {
-        return index == taken + 1;
+    long waitingBytes() {
+        return waitingBytes;
     }
 
     /** Returns the next proposal; null if it has not arrived. */
     @Nullable
     Proposal take() {
-        if (waiting.isEmpty() || !isNext(waiting.firstKey())) return null;
+        if (waiting.isEmpty() || waiting.firstKey() != taken + 1) return null;
         taken = waiting.firstKey();
         Proposal next = requireNonNull(waiting.remove(taken));
         waitingBytes -= DirectMessageCodec.bytes(next.entry());

@@ -17,12 +17,12 @@ import org.quorate.engine.Effects;
  * The reads of a direct view. Each asks all replicas what their disks have, and is done when the store serves and this
  * replica has applied the answers of a majority of those who vote at that moment.
  */
-class Queries {
+final class Queries {
     /** Further callers wait, and then share a query. */
     private static final int MAX_OPEN = 32;
 
     /** The first answer of each replica, which it gave after the calls. */
-    record Open(long number, List<Caller> callers, Map<UUID, Long> lengths) {}
+    private record Open(long number, List<Caller> callers, Map<UUID, Long> lengths) {}
 
     private final Replica replica;
     private final Agreement agreement;
@@ -66,7 +66,7 @@ class Queries {
         }
     }
 
-    boolean isDone(Open query) {
+    private boolean isDone(Open query) {
         Set<UUID> applied = new HashSet<>();
         query.lengths().forEach((each, length) -> {
             if (length <= replica.applied.position()) applied.add(each);

@@ -44,7 +44,7 @@ final class Reception {
     void receive(Ordered message, long length, Consumer<LogEntry> log, Effects<ReplicaEffect> out) {
         long position = message.first();
         for (LogEntry each : message.entries()) {
-            if (agreement.isNext(position)) append(each, log);
+            if (position == agreement.length() + 1) append(each, log);
             else if (position > agreement.length()) keep(position, each);
             position++;
         }
@@ -52,7 +52,7 @@ final class Reception {
             position = early.firstKey();
             LogEntry next = requireNonNull(early.remove(position));
             earlyBytes -= DirectMessageCodec.bytes(next);
-            if (agreement.isNext(position)) append(next, log);
+            if (position > agreement.length()) append(next, log);
         }
         boolean isNewGap = (!early.isEmpty() || message.last() > agreement.length()) && gap != agreement.length();
         if (isNewGap) gap = agreement.length();
@@ -68,6 +68,10 @@ final class Reception {
     private void keep(long position, LogEntry entry) {
         if (earlyBytes < 2L * limits.windowBytes() && early.putIfAbsent(position, entry) == null)
             earlyBytes += DirectMessageCodec.bytes(entry);
+    }
+
+    long earlyBytes() {
+        return earlyBytes;
     }
 
     /** Returns an acknowledgement, which has to reach the sequencer. */

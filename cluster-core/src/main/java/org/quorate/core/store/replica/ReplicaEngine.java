@@ -44,7 +44,8 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     private ReplicaInput.Configured configuration;
 
     /** Null between views, and while the replica is not in the group. */
-    private @Nullable ViewSession session;
+    @Nullable
+    ViewSession session;
 
     /** When the transaction that is under way takes too long. */
     private long diskDeadline = NEVER;

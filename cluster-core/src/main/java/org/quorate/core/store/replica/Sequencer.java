@@ -40,12 +40,16 @@ final class Sequencer {
     }
 
     void receive(NodeId sender, Propose message, boolean isDirect, Effects<ReplicaEffect> out) {
-        Proposer proposer = proposers.computeIfAbsent(sender, node -> agreement.newProposer(limits));
+        Proposer proposer = proposers.computeIfAbsent(sender, node -> new Proposer(limits));
         proposer.usesRing = !isDirect;
         boolean isRepeated = message.proposals().isEmpty() || message.first() <= proposer.taken();
         if (isRepeated) outlet.answer(sender, isDirect, new Taken(sender, proposer.taken()), out);
         proposer.add(message);
         ready.add(sender);
+    }
+
+    long waitingBytes() {
+        return proposers.values().stream().mapToLong(Proposer::waitingBytes).sum();
     }
 
     /** Orders what has arrived, as long as no member is too far behind. */

@@ -40,7 +40,8 @@ final class ViewSession {
     private @Nullable CatchUp catchUp;
 
     /** Null while the ring orders the entries. */
-    private @Nullable DirectPath direct;
+    @Nullable
+    DirectPath direct;
 
     private final boolean allowsDirect;
     /** The number of this replica's last request that the ring has ordered. */
