@@ -192,8 +192,7 @@ class Agreement {
         long last = committed;
         long tooFar = length + 1;
         for (Report report : reports.values()) {
-            long position =
-                    Math.min(length, Math.max(report.length(), acknowledged.getOrDefault(report.replica(), 0L)));
+            long position = Math.min(length, onDisk(report));
             if (position <= last || position >= tooFar) continue;
             if (isMajority(holders(position), electorate)) last = position;
             else tooFar = position;
@@ -237,12 +236,14 @@ class Agreement {
     /** Returns the replicas that have acknowledged the entry at {@code position} in this epoch. */
     Set<UUID> holders(long position) {
         Set<UUID> holders = new HashSet<>();
-        acknowledged.forEach((replica, each) -> {
-            if (each >= position) holders.add(replica);
-        });
-        for (Report report : reports.values())
-            if (report.epoch().equals(view) && report.length() >= position) holders.add(report.replica());
+        for (Report report : reports.values()) if (onDisk(report) >= position) holders.add(report.replica());
         return holders;
+    }
+
+    /** Returns how far the sender of a report has acknowledged this epoch's log. A former log can be longer. */
+    long onDisk(Report report) {
+        return Math.max(
+                report.epoch().equals(view) ? report.length() : 0, acknowledged.getOrDefault(report.replica(), 0L));
     }
 
     /** Compares the logs of two reports by their age. */

@@ -79,11 +79,8 @@ enum PlantedFault {
         Agreement agreement(SimulatedReplica node, ViewId view, List<GroupMember> members) {
             return new ObservedAgreement(node, view, members) {
                 @Override
-                Set<UUID> holders(long position) {
-                    Set<UUID> holders = new TreeSet<>();
-                    for (Report report : reports().values())
-                        if (report.length() >= position) holders.add(report.replica());
-                    return holders;
+                long onDisk(Report report) {
+                    return report.length();
                 }
             };
         }
