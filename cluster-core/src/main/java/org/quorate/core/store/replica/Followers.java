@@ -41,7 +41,10 @@ final class Followers {
     private final DirectLimits limits;
     private final Tail tail;
     private final Map<NodeId, Follower> followers = new LinkedHashMap<>();
-    /** The position of the last entry that is too large for a direct message. */
+    /**
+     * The position of the last entry that is too large for a direct message. Later ones are sent directly even if a mark
+     * has them, because the ring may stand still.
+     */
     private long large;
 
     Followers(List<NodeId> others, Agreement agreement, Outlet outlet, DirectLimits limits, Tail tail) {
@@ -100,7 +103,7 @@ final class Followers {
 
     private void tellNews(long nowNanos, Follower follower, Effects<ReplicaEffect> out) {
         markLarge(out);
-        long from = Math.max(follower.received, tail.marked());
+        long from = Math.max(follower.received, large);
         boolean isOnItsWay = from + 1 == follower.missed && nowNanos < follower.missedNanos;
         long to = isOnItsWay ? from : endOfMessage(from, Math.max(from, follower.sent));
         if (to > from) {
@@ -135,7 +138,7 @@ final class Followers {
         for (Follower each : followers.values()) {
             boolean isTold = each.toldCommit >= agreement.committed();
             each.toldCommit = agreement.committed();
-            each.sent = Math.max(each.sent, tail.marked());
+            each.sent = Math.max(each.sent, large);
             while (canSendTo(each)) {
                 Range next = new Range(each.sent, endOfMessage(each.sent, agreement.length()));
                 messages.computeIfAbsent(next, range -> new ArrayList<>()).add(each.node);
@@ -174,7 +177,7 @@ final class Followers {
             }
             markLarge(out);
             if (each.repeats.repeat(nowNanos) && each.received < agreement.length()) tail.mark(agreement.length(), out);
-            long from = Math.max(each.received, tail.marked());
+            long from = Math.max(each.received, large);
             each.sent = endOfMessage(from, agreement.length());
             each.isSilent = true;
             outlet.send(each.node, tail.message(from, each.sent, true), out);

@@ -25,6 +25,8 @@ final class Proposals {
     private long sent;
     /** The proposals up to here are in the ring, which does not lose them. */
     private long inRing;
+    /** The last one that is too large for a direct message. Later ones are repeated, as the ring may stand still. */
+    private long large;
 
     Proposals(NodeId sequencer, Outlet outlet, DirectLimits limits) {
         this.sequencer = sequencer;
@@ -62,7 +64,8 @@ final class Proposals {
         while (canSend()) {
             long from = sent;
             Propose next = next();
-            if (open.bytes(from, sent) > limits.entryBytes()) sendThroughRing(out);
+            if (open.bytes(from, sent) > limits.entryBytes()) large = sent;
+            if (large == sent) sendThroughRing(out);
             else outlet.send(sequencer, next, out);
             repeats.expect(nowNanos, sent);
         }
@@ -107,7 +110,7 @@ final class Proposals {
     void tick(long nowNanos, Effects<ReplicaEffect> out) {
         if (nowNanos < repeats.deadlineNanos()) return;
         if (repeats.repeat(nowNanos)) sendThroughRing(out);
-        long from = Math.max(inRing, open.dropped());
+        long from = Math.max(large, open.dropped());
         outlet.send(sequencer, message(from, open.endOfMessage(from, sent, limits.messageBytes())), out);
     }
 }
