@@ -41,6 +41,7 @@ public final class MemoryNetwork {
     private final Map<NodeId, MemorySession> open = new TreeMap<>();
     private final TreeSet<Way> cuts = new TreeSet<>();
     private final TreeSet<Way> reachable = new TreeSet<>();
+    private Map<NodeId, Integer> sides = Map.of();
     private int lossPerMille;
 
     /** Creates a separate network; {@code seed} determines which messages are lost. */
@@ -69,21 +70,20 @@ public final class MemoryNetwork {
         refresh("the node was cut off");
     }
 
-    /** Replaces all cuts: nodes reach each other if they are on the same side. Nodes without a side are on side 0. */
+    /**
+     * Replaces all cuts: nodes reach each other if they are on the same side, also those that open later. Nodes without
+     * a side are on side 0.
+     */
     public synchronized void separate(Map<NodeId, Integer> sides) {
         cuts.clear();
-        for (Map.Entry<NodeId, Integer> each : sides.entrySet())
-            for (NodeId other : reserved.keySet())
-                if (!sides.getOrDefault(other, 0).equals(each.getValue())) {
-                    cuts.add(new Way(each.getKey(), other));
-                    cuts.add(new Way(other, each.getKey()));
-                }
+        this.sides = Map.copyOf(sides);
         refresh("the network was separated");
     }
 
     /** Ends all cuts and losses. */
     public synchronized void mendAll() {
         cuts.clear();
+        sides = Map.of();
         lossPerMille = 0;
         refresh("the link was mended");
     }
@@ -154,6 +154,7 @@ public final class MemoryNetwork {
     }
 
     private boolean connected(MemorySession a, MemorySession b) {
+        if (!sides.getOrDefault(a.self(), 0).equals(sides.getOrDefault(b.self(), 0))) return false;
         return a.lists(b.self())
                 && b.lists(a.self())
                 && a.understands(b)
