@@ -157,6 +157,10 @@ final class Candidates {
         sequences.clear();
     }
 
+    int knownCount() {
+        return known.cardinality();
+    }
+
     /** Returns the known nodes, ascending. */
     List<Integer> known() {
         return listOf(known);

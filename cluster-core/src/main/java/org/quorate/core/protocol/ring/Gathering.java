@@ -15,10 +15,22 @@ import org.quorate.engine.Effects;
  * Source: totem.md 2.3 to 2.6.
  */
 final class Gathering {
+    /** Up to so many candidates, each change of the lists is sent at once. */
+    private static final int FEW = 16;
+
+    /** Each further candidate adds this to the pause between two joins. */
+    private static final long PAUSE_PER_NODE_NANOS = 6_000_000;
+
+    private static final long MAX_PAUSE_NANOS = 250_000_000;
+
+    /** The pause is at most the consensus timeout divided by this. */
+    private static final int PAUSES_PER_CONSENSUS = 16;
+
     private final RingState state;
     private final Forming forming;
     private final RandomGenerator random;
     private boolean cannotReceive;
+    private long lastJoinNanos = Long.MIN_VALUE;
 
     /**
      * Creates the phase.
@@ -48,11 +60,24 @@ final class Gathering {
         deadlines.cancel(Timer.ELSEWHERE);
         deadlines.cancel(Timer.MERGE);
         deadlines.set(Timer.CONSENSUS, state.nowNanos + state.timers.consensusNanos());
+        long earliest = lastJoinNanos + pauseNanos();
         if (state.timers.sendJoinNanos() > 0) {
-            deadlines.set(Timer.JOIN, state.nowNanos + random.nextLong(state.timers.sendJoinNanos() + 1));
+            long drawn = state.nowNanos + random.nextLong(state.timers.sendJoinNanos() + 1);
+            deadlines.set(Timer.JOIN, Math.max(drawn, earliest));
+        } else if (state.nowNanos < earliest) {
+            deadlines.set(Timer.JOIN, earliest);
         } else {
             sendJoin(out);
         }
+    }
+
+    /**
+     * Returns the least time between two joins. Each of N nodes can learn of N changes one by one, and sends each join
+     * to all. Without a pause, those N³ packets can keep a large ring from forming. Corosync has only {@code send_join}.
+     */
+    private long pauseNanos() {
+        long wanted = Math.max(0, state.candidates.knownCount() - FEW) * PAUSE_PER_NODE_NANOS;
+        return Math.min(wanted, Math.min(MAX_PAUSE_NANOS, state.timers.consensusNanos() / PAUSES_PER_CONSENSUS));
     }
 
     /** Continues alone: this node no longer receives anything from the others. */
@@ -206,7 +231,8 @@ final class Gathering {
 
     private void armJoin() {
         long delay = state.timers.sendJoinNanos() > 0 ? random.nextLong(state.timers.sendJoinNanos() + 1) : 0;
-        state.deadlines.set(Timer.JOIN, state.nowNanos + state.timers.joinNanos() + delay);
+        lastJoinNanos = state.nowNanos;
+        state.deadlines.set(Timer.JOIN, state.nowNanos + state.timers.joinNanos() + pauseNanos() + delay);
     }
 
     /** Sends the last join of a node that leaves. */
