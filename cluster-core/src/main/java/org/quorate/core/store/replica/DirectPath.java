@@ -127,6 +127,7 @@ final class DirectPath {
             if (!sender.equals(sequencer)) return false;
             if (taken.proposer().equals(replica.node)) proposals.taken(now, taken.index(), isDirect);
         } else if (message instanceof Query query) {
+            if (lead != null) lead.followers.reads(now, sender);
             outlet.answer(sender, isDirect, new Answer(sender, query.number(), length), out);
         } else if (message instanceof Answer answer) {
             agreement.acknowledge(from, answer.length());
@@ -196,7 +197,7 @@ final class DirectPath {
         if (lead != null) order(lead.sequencer, out);
         else reception.proceed(now, isDirect);
         if (sendNanos != Repeats.NEVER) return;
-        if (proposals.canSend() || queries.canAsk() || (lead != null && lead.followers.canSend())) sendNanos = now;
+        if (proposals.canSend() || queries.canAsk() || (lead != null && lead.followers.proceed(now))) sendNanos = now;
     }
 
     private void order(Sequencer own, Effects<ReplicaEffect> out) {

@@ -1,5 +1,7 @@
 package org.quorate.core.store.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +14,7 @@ import org.quorate.engine.Effects;
 final class Followers {
     private static final class Follower {
         final NodeId node;
+        final Batches.Share share;
         final Repeats repeats = new Repeats();
         long received;
         /** On its disk. */
@@ -19,6 +22,9 @@ final class Followers {
 
         long sent;
         long toldCommit;
+
+        /** The entries up to here are not held back for a batch. */
+        long due;
         /** After a timeout it gets nothing new until it answers. */
         boolean isSilent;
         /** The position of the last entry that it has asked for, and until when another request for it is ignored. */
@@ -26,10 +32,12 @@ final class Followers {
 
         long missedNanos;
 
-        Follower(NodeId node, Agreement agreement) {
+        Follower(NodeId node, Agreement agreement, Batches batches) {
             this.node = node;
+            share = batches.newShare(node);
             received = agreement.length();
             sent = received;
+            due = received;
             toldCommit = agreement.committed();
         }
     }
@@ -40,6 +48,7 @@ final class Followers {
     private final Outlet outlet;
     private final DirectLimits limits;
     private final Tail tail;
+    private final Batches batches;
     private final Map<NodeId, Follower> followers = new LinkedHashMap<>();
     /**
      * The position of the last entry that is too large for a direct message. Later ones are sent directly even if a mark
@@ -52,13 +61,32 @@ final class Followers {
         this.outlet = outlet;
         this.limits = limits;
         this.tail = tail;
-        for (NodeId each : others) followers.put(each, new Follower(each, agreement));
+        batches = new Batches(agreement, limits);
+        for (NodeId each : others) followers.put(each, new Follower(each, agreement, batches));
+        chooseFastest();
+    }
+
+    private void chooseFastest() {
+        batches.choose(followers.values().stream().map(each -> each.share).toList(), node -> {
+            Follower follower = requireNonNull(followers.get(node));
+            return follower.isSilent ? Long.MAX_VALUE : follower.repeats.usualNanos();
+        });
     }
 
     /** The sequencer has appended an entry. */
     void appended(LogEntry entry) {
         if (followers.isEmpty()) tail.stabilize(agreement.length());
         else if (DirectMessageCodec.bytes(entry) > limits.entryBytes()) large = agreement.length();
+        if (entry instanceof LogEntry.Request request && !Rules.isChange(request)) {
+            Follower writer = followers.get(request.writer());
+            if (writer != null) writer.share.proposed();
+        } else batches.concernsAll();
+    }
+
+    /** A member has sent a query. */
+    void reads(long nowNanos, NodeId reader) {
+        Follower follower = followers.get(reader);
+        if (follower != null) follower.share.reads(nowNanos);
     }
 
     void acknowledged(long nowNanos, NodeId sender, Ack ack, boolean isDirect, Effects<ReplicaEffect> out) {
@@ -97,8 +125,8 @@ final class Followers {
     }
 
     private boolean isAwaited(Follower follower) {
-        long length = agreement.length();
-        return follower.received < length || (follower.length < length && agreement.committed() < length);
+        long due = follower.due;
+        return follower.received < due || (follower.length < due && agreement.committed() < due);
     }
 
     private void tellNews(long nowNanos, Follower follower, Effects<ReplicaEffect> out) {
@@ -113,17 +141,28 @@ final class Followers {
         outlet.send(follower.node, tail.message(from, to, false), out);
     }
 
-    /** Whether {@link #send} has something to do. */
-    boolean canSend() {
-        if (large > tail.marked()) return true;
-        for (Follower each : followers.values())
-            if (canSendTo(each) || each.toldCommit < agreement.committed() || isUnwatched(each)) return true;
-        return false;
+    /** Notes what is due for each member, and returns whether {@link #send} has something to do. */
+    boolean proceed(long nowNanos) {
+        batches.schedule(nowNanos);
+        boolean canSend = large > tail.marked();
+        for (Follower each : followers.values()) {
+            noteDue(nowNanos, each);
+            canSend = canSend || canSendTo(each) || lacksCommit(nowNanos, each) || isUnwatched(each);
+        }
+        return canSend;
+    }
+
+    private static void noteDue(long nowNanos, Follower follower) {
+        follower.due = Math.max(follower.due, follower.share.entries(nowNanos, follower.toldCommit));
+    }
+
+    private static boolean lacksCommit(long nowNanos, Follower follower) {
+        return follower.toldCommit < follower.share.commit(nowNanos, follower.toldCommit);
     }
 
     private boolean canSendTo(Follower follower) {
         return !follower.isSilent
-                && follower.sent < agreement.length()
+                && follower.sent < follower.due
                 && tail.entries().bytes(follower.received, follower.sent) < limits.windowBytes();
     }
 
@@ -134,13 +173,16 @@ final class Followers {
     /** Sends the new entries, or else the new commit. Members that are equally far get the same message. */
     void send(long nowNanos, Effects<ReplicaEffect> out) {
         markLarge(out);
+        if (batches.release(nowNanos)) chooseFastest();
+        batches.schedule(nowNanos);
         Map<Range, List<NodeId>> messages = new LinkedHashMap<>();
         for (Follower each : followers.values()) {
-            boolean isTold = each.toldCommit >= agreement.committed();
-            each.toldCommit = agreement.committed();
+            noteDue(nowNanos, each);
+            boolean isTold = !lacksCommit(nowNanos, each);
             each.sent = Math.max(each.sent, large);
+            if (!isTold || canSendTo(each)) each.toldCommit = agreement.committed();
             while (canSendTo(each)) {
-                Range next = new Range(each.sent, endOfMessage(each.sent, agreement.length()));
+                Range next = new Range(each.sent, endOfMessage(each.sent, each.due));
                 messages.computeIfAbsent(next, range -> new ArrayList<>()).add(each.node);
                 each.sent = next.to();
                 isTold = true;
@@ -162,13 +204,14 @@ final class Followers {
     }
 
     long deadlineNanos() {
-        long first = Repeats.NEVER;
+        long first = batches.deadlineNanos();
         for (Follower each : followers.values()) first = Math.min(first, each.repeats.deadlineNanos());
         return first;
     }
 
     /** Repeats the oldest entries that a member has not confirmed. Its answer tells what else it lacks. */
     void tick(long nowNanos, Effects<ReplicaEffect> out) {
+        boolean isAnyLate = false;
         for (Follower each : followers.values()) {
             if (nowNanos < each.repeats.deadlineNanos()) continue;
             if (!isAwaited(each)) {
@@ -179,8 +222,13 @@ final class Followers {
             if (each.repeats.repeat(nowNanos) && each.received < agreement.length()) tail.mark(agreement.length(), out);
             long from = Math.max(each.received, large);
             each.sent = endOfMessage(from, agreement.length());
+            each.due = Math.max(each.due, each.sent);
             each.isSilent = true;
+            isAnyLate = true;
             outlet.send(each.node, tail.message(from, each.sent, true), out);
         }
+        if (!isAnyLate) return;
+        chooseFastest();
+        if (proceed(nowNanos)) send(nowNanos, out);
     }
 }
