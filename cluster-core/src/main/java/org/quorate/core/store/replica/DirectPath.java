@@ -150,6 +150,7 @@ final class DirectPath {
     private void append(LogEntry entry) {
         log.accept(entry);
         tail.add(entry);
+        if (entry instanceof LogEntry.Voters) proposals.votersChanged();
         if (lead != null) lead.followers.appended(entry);
         if (!(entry instanceof LogEntry.Request request) || Rules.isChange(request)) return;
         if (request.replica().equals(replica.id)) proposals.ordered(nowNanos, request.number(), isDirect);
@@ -233,9 +234,9 @@ final class DirectPath {
             lead.followers.tick(now, out);
         } else {
             proposals.send(now, out);
-            proposals.tick(now, out);
             reception.tick(now, length, out);
         }
+        proposals.tick(now, out);
         queries.ask(now, length, out);
         queries.tick(now, out);
     }

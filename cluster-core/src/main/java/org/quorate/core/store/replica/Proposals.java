@@ -11,6 +11,9 @@ import org.quorate.engine.Effects;
 
 /** What this replica wants in the log, until the sequencer has judged it. The host limits how much that is. */
 final class Proposals {
+    /** A rejected change of the voters would be rejected again at once, so the next one waits this long. */
+    private static final long REJECTED_NANOS = 50_000_000;
+
     private final NodeId sequencer;
     private final Outlet outlet;
     private final DirectLimits limits;
@@ -22,6 +25,10 @@ final class Proposals {
     private long votersKnownLength;
 
     private long votersIndex;
+    /** Whether the log has got a change of the voters since this replica's last one was proposed. */
+    private boolean haveVotersChanged;
+
+    private long votersPauseNanos = Repeats.NEVER;
     private long sent;
     /** The proposals up to here are in the ring, which does not lose them. */
     private long inRing;
@@ -38,6 +45,7 @@ final class Proposals {
         open.add(entry);
         if (entry instanceof LogEntry.Voters) {
             votersIndex = open.last();
+            haveVotersChanged = false;
             votersKnownLength = knownLength;
         } else if (entry instanceof LogEntry.Request request && !Rules.isChange(request)) {
             requests.put(request.number(), open.last());
@@ -45,7 +53,13 @@ final class Proposals {
     }
 
     boolean isChangingVoters() {
-        return votersIndex > open.dropped();
+        return votersIndex > open.dropped() || votersPauseNanos != Repeats.NEVER;
+    }
+
+    /** The log has got a change of the voters, from any replica. */
+    void votersChanged() {
+        haveVotersChanged = true;
+        votersPauseNanos = Repeats.NEVER;
     }
 
     boolean canSend() {
@@ -98,16 +112,19 @@ final class Proposals {
         if (index <= open.dropped() || index > sent) return;
         for (LogEntry each : open.range(open.dropped(), index))
             if (each instanceof LogEntry.Request request && !Rules.isChange(request)) requests.remove(request.number());
+        if (votersIndex > open.dropped() && votersIndex <= index && !haveVotersChanged)
+            votersPauseNanos = nowNanos + REJECTED_NANOS;
         open.drop(index);
         if (repeats.deadlineNanos() != Repeats.NEVER) repeats.progress(nowNanos, index, isDirect, index < sent);
     }
 
     long deadlineNanos() {
-        return repeats.deadlineNanos();
+        return Math.min(repeats.deadlineNanos(), votersPauseNanos);
     }
 
     /** Repeats the oldest proposals; the sequencer keeps later ones. Without any, the message asks for a receipt. */
     void tick(long nowNanos, Effects<ReplicaEffect> out) {
+        if (votersPauseNanos <= nowNanos) votersPauseNanos = Repeats.NEVER;
         if (nowNanos < repeats.deadlineNanos()) return;
         if (repeats.repeat(nowNanos)) sendThroughRing(out);
         long from = Math.max(large, open.dropped());
