@@ -89,7 +89,9 @@ public final class LockChaosAgent {
     /** Returns whether this was the client's last turn. */
     private boolean work(Lease lease) {
         try {
+            boolean hadSequencer = StoreChaosAgent.hasSequencer(node.store());
             StoreSnapshot latest = node.store().latest().join();
+            if (hadSequencer && StoreChaosAgent.hasSequencer(node.store())) log("direct", lease);
             long counter =
                     latest.get("counter/" + lock).map(LockChaosAgent::number).orElse(0L);
             if (Files.exists(shared.resolve("finish"))) {

@@ -19,7 +19,8 @@ import org.quorate.qa.interop.RingChaosPlan.Step;
 /**
  * Clients on five agents take locks and add to counters while agents are killed, paused, separated and all restarted:
  * no two leases overlap, tokens grow, and the counters are exact. {@code -Dlockchaos.seed} repeats a plan,
- * {@code -Dlockchaos.seconds} sets its length. The logs stay in {@code target}.
+ * {@code -Dlockchaos.seconds} sets its length, and {@link ChaosNetwork} adds delay and loss. The logs stay in
+ * {@code target}.
  */
 @RequiresCorosync
 @Tag("long")
@@ -31,6 +32,7 @@ class LockChaosTest {
             .withTotem("token: 1000", "token_coefficient: 0")
             .withDaemons();
 
+    private static final ChaosNetwork NETWORK = ChaosNetwork.ofProperties();
     private static final int SECONDS_BETWEEN_RESTARTS = 200;
 
     private final long seed = Long.getLong("lockchaos.seed", System.nanoTime());
@@ -38,10 +40,14 @@ class LockChaosTest {
 
     @Test
     void locksKeepTheirPromisesWhateverHappensToAgentsAndNetworks() throws IOException {
-        String again = "-Dlockchaos.seed=" + seed + " -Dlockchaos.seconds=" + seconds;
+        String again = "-Dlockchaos.seed=" + seed + " -Dlockchaos.seconds=" + seconds + " " + NETWORK;
         System.out.println(again);
         try {
-            run(true, this::causeFaults).assertPromisesKept();
+            LockClients clients = run(true, this::causeFaults);
+            clients.assertPromisesKept();
+            assertThat(clients.histories().map(LockHistory::directShare))
+                    .as("the share of each lock's leases with a sequencer")
+                    .allMatch(share -> share > 0.5);
         } catch (AssertionError e) {
             throw new AssertionError("repeat with " + again + "\n" + e.getMessage(), e);
         }
@@ -60,6 +66,7 @@ class LockChaosTest {
             throws IOException {
         Path logs = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "lockchaos-");
         try (CorosyncCluster cluster = CorosyncCluster.start(LAYOUT)) {
+            NETWORK.install(cluster);
             LockClients clients = new LockClients(cluster, logs, checksTokens);
             try {
                 clients.awaitTurns();

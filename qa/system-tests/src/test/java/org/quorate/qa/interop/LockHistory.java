@@ -23,6 +23,7 @@ final class LockHistory {
     private final List<Long> tokensInFile = new ArrayList<>();
     private final Set<Long> sharedTokens = new TreeSet<>();
     private final Set<String> finished = new HashSet<>();
+    private long direct;
     private long lost;
     private long rejected;
     private long counter;
@@ -44,6 +45,7 @@ final class LockHistory {
             case "write" -> tokensInFile.add(token);
             case "done" -> tokensByVersion.put(Long.parseLong(words[2]), token);
             case "rejected" -> rejected++;
+            case "direct" -> direct++;
             case "lost" -> lost++;
             case "total" -> {
                 counter = Long.parseLong(words[2]);
@@ -62,6 +64,11 @@ final class LockHistory {
                 .map(lease -> holdersByToken.get(lease.getKey()))
                 .distinct()
                 .count();
+    }
+
+    /** Returns the share of the leases whose holder had a sequencer from the grant until it had read the counter. */
+    double directShare() {
+        return (double) direct / validTimesByToken.size();
     }
 
     /** Returns how many nodes have logged the final counter. */
@@ -118,9 +125,10 @@ final class LockHistory {
 
     @Override
     public String toString() {
-        return "%d leases, %d lost, %d overlaps; counter %d; additions: %d committed, %d acknowledged, %d rejected; "
+        return "%d leases, %d with a sequencer, %d lost, %d overlaps; counter %d; additions: %d committed, %d acknowledged, %d rejected; "
                         .formatted(
                                 validTimesByToken.size(),
+                                direct,
                                 lost,
                                 overlaps().size(),
                                 counter,

@@ -27,6 +27,7 @@ import org.quorate.StoreStatus;
 import org.quorate.Transaction;
 import org.quorate.UnknownOutcomeException;
 import org.quorate.interop.Await;
+import org.quorate.interop.CorosyncCluster;
 
 /**
  * An agent with clients that change and read the store, and log what {@link StoreHistory} reads. When the file FINISH
@@ -52,6 +53,19 @@ public final class StoreChaosAgent {
         this.store = store;
         this.log = log;
         this.finish = finish;
+    }
+
+    /** Starts it with the files {@code history} and {@code state} in the host's directory. */
+    static JvmNode start(CorosyncCluster cluster, int host, Path finish, int replicas) {
+        Path folder = cluster.hostFolder(host);
+        return JvmNode.withProgram(
+                cluster,
+                host,
+                StoreChaosAgent.class,
+                folder.resolve("history").toString(),
+                finish.toString(),
+                folder.resolve("state").toString(),
+                Integer.toString(replicas));
     }
 
     /** Runs until the process is ended. */
@@ -83,14 +97,25 @@ public final class StoreChaosAgent {
         SplittableRandom random = new SplittableRandom();
         for (int number = 0; !Files.exists(finish); number++) {
             ClusterStore patient = random.nextInt(4) == 0 ? store.withTimeout(SHORT) : store;
+            boolean hadSequencer = hasSequencer(store);
             if (random.nextInt(3) == 0) {
-                String unused = read(patient);
+                if (!read(patient).isEmpty() && hadSequencer && hasSequencer(store)) log("direct read");
             } else {
                 int padding = random.nextInt(10) == 0 ? random.nextInt(LONGEST_VALUE) : 0;
-                change(patient, name + "." + number, padding, "e" + random.nextInt(ENTRIES), random.nextBoolean());
+                String path = "e" + random.nextInt(ENTRIES);
+                boolean isDone = change(patient, name + "." + number, padding, path, random.nextBoolean());
+                if (isDone && hadSequencer && hasSequencer(store)) log("direct change");
             }
             Await.pass(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MILLIS)));
         }
+    }
+
+    /** Returns false also if the node has stopped. */
+    static boolean hasSequencer(ClusterStore store) {
+        return store.status()
+                .handle((status, failure) ->
+                        failure == null && status.sequencer().isPresent())
+                .join();
     }
 
     /** Returns the version and all entries; an empty text if the store cannot be read. */
@@ -108,8 +133,8 @@ public final class StoreChaosAgent {
         }
     }
 
-    /** Writes a value that no other change has. */
-    private void change(ClusterStore to, String value, int padding, String path, boolean isConditional) {
+    /** Writes a value that no other change has. Returns whether the change is complete. */
+    private boolean change(ClusterStore to, String value, int padding, String path, boolean isConditional) {
         long known = store.get(path).map(StoreEntry::version).orElse(0L);
         Transaction change = Transaction.begin();
         if (isConditional) change = known == 0 ? change.ifAbsent(path) : change.ifVersion(path, known);
@@ -117,8 +142,10 @@ public final class StoreChaosAgent {
         CompletableFuture<Commit> outcome = to.commit(change.put(path, value + " ".repeat(padding)));
         try {
             done(value, outcome.join());
+            return true;
         } catch (CompletionException failure) {
             failed(value, failure.getCause());
+            return false;
         }
     }
 

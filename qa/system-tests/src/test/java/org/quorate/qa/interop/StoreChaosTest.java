@@ -23,28 +23,33 @@ import org.quorate.interop.RequiresCorosync;
  * Clients on three agents change and read the store while agents are killed, paused and separated, and disks are full:
  * no complete change gets lost, no read is outdated, and no change is made twice. At the end all agents are killed and
  * one disk is lost; then all replicas are equal again. {@code -Dstorechaos.seed} repeats a plan,
- * {@code -Dstorechaos.seconds} sets its length.
+ * {@code -Dstorechaos.seconds} sets its length, and {@code -Dstorechaos.hosts} the number of agents. {@link ChaosNetwork}
+ * adds delay and loss.
  */
 @RequiresCorosync
 @Tag("long")
 class StoreChaosTest {
-    private static final int HOSTS = 3;
+    private static final int HOSTS = Integer.getInteger("storechaos.hosts", 3);
     private static final String DISK_SIZE = "64m";
     private static final Duration TOGETHER = Duration.ofSeconds(90);
 
     private final long seed = Long.getLong("storechaos.seed", System.nanoTime());
     private final int seconds = Integer.getInteger("storechaos.seconds", 60);
+    private final ChaosNetwork network = ChaosNetwork.ofProperties();
     private final Map<Integer, JvmNode> agents = new TreeMap<>();
 
     @Test
     void theStoreKeepsItsPromisesWhateverHappensToAgentsNetworksAndDisks() throws IOException {
         List<RingChaosPlan.Step> plan = RingChaosPlan.withDisks(seed, HOSTS, seconds * 1000L);
-        String again = "-Dstorechaos.seed=" + seed + " -Dstorechaos.seconds=" + seconds;
+        String again = "-Dstorechaos.seed=" + seed + " -Dstorechaos.seconds=" + seconds + " -Dstorechaos.hosts=" + HOSTS
+                + " " + network;
         System.out.println(again + "\nfaults: " + RingChaosPlan.summary(plan));
         ClusterLayout layout = ClusterLayout.of(HOSTS).withTotem("token: 1000").withDaemons();
         try (CorosyncCluster cluster = CorosyncCluster.start(layout)) {
             try {
+                network.install(cluster);
                 run(cluster, plan);
+                assertThatASequencerWasUsed(history(cluster));
             } finally {
                 RingFaults.keepLogs(cluster, "history", "storechaos");
                 RingFaults.keepLogs(cluster, "agent.log", "storechaos");
@@ -60,16 +65,7 @@ class StoreChaosTest {
             Path folder = cluster.hostFolder(host);
             String mount = "mkdir data && mount -t tmpfs -o mode=700,size=" + DISK_SIZE + " tmpfs data";
             cluster.in(host, "sh", "-c", "cd " + folder + " && " + mount).outputOrFail(mount);
-            agents.put(
-                    host,
-                    JvmNode.withProgram(
-                            cluster,
-                            host,
-                            StoreChaosAgent.class,
-                            folder.resolve("history").toString(),
-                            finish.toString(),
-                            folder.resolve("state").toString(),
-                            Integer.toString(HOSTS)));
+            agents.put(host, StoreChaosAgent.start(cluster, host, finish, HOSTS));
         }
         Await.until(
                 TOGETHER,
@@ -83,10 +79,23 @@ class StoreChaosTest {
             killAllAndLoseADisk(cluster);
             awaitSameState(cluster);
         } finally {
-            StoreHistory history = StoreHistory.of(files(cluster, "history").flatMap(String::lines));
+            StoreHistory history = history(cluster);
             System.out.println(history);
             assertThat(history.problems().stream().limit(20)).isEmpty(); // explains why replicas differ
         }
+    }
+
+    private static StoreHistory history(CorosyncCluster cluster) {
+        return StoreHistory.of(files(cluster, "history").flatMap(String::lines));
+    }
+
+    /** The ring serves only the calls around a change of the membership. */
+    private static void assertThatASequencerWasUsed(StoreHistory history) {
+        System.out.printf(
+                "with a sequencer: %.0f %% of the changes, %.0f %% of the reads%n",
+                100 * history.directShareOfChanges(), 100 * history.directShareOfReads());
+        assertThat(history.directShareOfChanges()).isGreaterThan(0.5);
+        assertThat(history.directShareOfReads()).isGreaterThan(0.5);
     }
 
     private void killAllAndLoseADisk(CorosyncCluster cluster) throws IOException {

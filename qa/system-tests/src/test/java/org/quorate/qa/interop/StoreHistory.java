@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * failed VALUE CODE                             it will never take effect
  * read BEGIN END VERSION PATH=VERSION:VALUE...  the latest version, with all entries
  * seen -1 END VERSION PATH=VERSION:VALUE...     a version, maybe an old one, with some entries
+ * direct read|change                            a call has succeeded, with a sequencer before and after it
  * </pre>
  */
 final class StoreHistory {
@@ -71,6 +72,9 @@ final class StoreHistory {
     /** How many changes have no result and were not seen. */
     private int unknown;
 
+    private int directReads;
+    private int directChanges;
+
     /** Checks the lines of all logs, one log after the other. */
     static StoreHistory of(Stream<String> lines) {
         StoreHistory history = new StoreHistory();
@@ -99,8 +103,22 @@ final class StoreHistory {
                 }
                 reads.add(new Read(number(words[3]), words[0].equals("read"), entries));
             }
+            case "direct" -> {
+                if (words[1].equals("read")) directReads++;
+                else directChanges++;
+            }
             default -> {} // an empty line
         }
+    }
+
+    /** Returns the share of the complete reads that a sequencer's view has served. */
+    double directShareOfReads() {
+        return (double) directReads / reads.stream().filter(Read::isWhole).count();
+    }
+
+    /** Returns the same for the complete changes. */
+    double directShareOfChanges() {
+        return (double) directChanges / done.size();
     }
 
     private static long number(String word) {
