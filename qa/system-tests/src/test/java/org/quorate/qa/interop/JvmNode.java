@@ -149,6 +149,11 @@ public final class JvmNode {
                 .filter(status -> !status.votes().isEmpty());
     }
 
+    /** Returns the answer to {@code store status}. */
+    JsonObject storeStatus() {
+        return AdminClient.ask(dataDir, new JsonObject().put("command", "store status"), MixedRing.SOON);
+    }
+
     /** The agent's links to all peers; none while it does not answer. */
     List<JsonObject> links() {
         return status().map(status -> status.objects("links")).orElse(List.of());
