@@ -23,6 +23,7 @@ final class Agent implements AutoCloseable {
     final Path log;
     private final String address = LoopbackAddress.random();
     private Process process;
+    private String build;
 
     Agent(Path directory, String name, String classPath) throws IOException {
         this.name = name;
@@ -35,7 +36,13 @@ final class Agent implements AutoCloseable {
         return new JsonObject().put("command", name);
     }
 
+    /** Returns the class path with which it was started last. */
+    String build() {
+        return build;
+    }
+
     void start(String classPath) throws IOException {
+        build = classPath;
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         process = new ProcessBuilder(
                         java,

@@ -8,6 +8,7 @@ import static org.quorate.qa.compatibility.Agent.command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,7 +26,10 @@ import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.agent.socket.AdminException;
 
-/** Agents of the last release are upgraded one by one under writes, and go back as {@code docs/compatibility.md} says. */
+/**
+ * Agents of the last release are upgraded one by one under writes, and go back as {@code docs/compatibility.md} says.
+ * After each start, the store must have a sequencer if all are upgraded, and otherwise none.
+ */
 @Tag("long")
 class RollingUpgradeTest {
     private static final String CURRENT = System.getProperty("java.class.path");
@@ -107,6 +111,7 @@ class RollingUpgradeTest {
         pear.start(released);
         awaitTogether();
         awaitWrites();
+        assertSequencerOnlyIfAllAreUpgraded();
         restart(pear, CURRENT);
         stopWriting();
         assertNothingIsLost("one node went back and forth");
@@ -143,6 +148,23 @@ class RollingUpgradeTest {
         agent.start(build);
         awaitTogether();
         awaitWrites();
+        assertSequencerOnlyIfAllAreUpgraded();
+    }
+
+    /** Call it after some writes in the present view: by then, a view that can become direct has done so. */
+    private void assertSequencerOnlyIfAllAreUpgraded() {
+        if (agents.stream().allMatch(each -> each.build().equals(CURRENT)))
+            await().atMost(LONG)
+                    .untilAsserted(
+                            () -> assertThat(sequencers()).singleElement().matches(OptionalLong::isPresent));
+        else assertThat(sequencers()).containsExactly(OptionalLong.empty());
+    }
+
+    private List<OptionalLong> sequencers() {
+        return agents.stream()
+                .map(each -> each.ask(command("store status")).number("sequencer"))
+                .distinct()
+                .toList();
     }
 
     /** Waits until all nodes have their votes, and each has a replica that votes. */
