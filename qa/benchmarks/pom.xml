@@ -65,10 +65,6 @@
           <scope>test</scope>
           <exclusions>
             <exclusion>
-              <groupId>com.google.guava</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-            <exclusion>
               <groupId>org.apache.zookeeper</groupId>
               <artifactId>*</artifactId>
             </exclusion>
@@ -97,18 +93,6 @@
               <artifactId>*</artifactId>
             </exclusion>
           </exclusions>
-        </dependency>
-    <dependency>
-          <groupId>io.grpc</groupId>
-          <artifactId>grpc-netty-shaded</artifactId>
-          <version>${grpc.version}</version>
-          <scope>test</scope>
-        </dependency>
-    <dependency>
-          <groupId>io.grpc</groupId>
-          <artifactId>grpc-stub</artifactId>
-          <version>${grpc.version}</version>
-          <scope>test</scope>
         </dependency>
     <dependency>
       <groupId>org.quorate</groupId>

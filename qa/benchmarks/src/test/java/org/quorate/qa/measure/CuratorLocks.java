@@ -27,7 +27,7 @@ final class CuratorLocks implements LockSide, AutoCloseable {
     CuratorLocks(Path directory) throws Exception {
         System.setProperty("org.slf4j.simpleLogger.log.org.apache", "off"); // logs errors when it stops
         List<InstanceSpec> specs = new ArrayList<>();
-        for (int node = 0; node < StoreSide.NODES; node++) {
+        for (int node = 0; node < LockSide.NODES; node++) {
             Path data = Files.createDirectory(directory.resolve("zookeeper-" + node));
             specs.add(new InstanceSpec(
                     data.toFile(),

@@ -24,8 +24,8 @@ import org.quorate.Lease;
 import org.quorate.interop.Await;
 
 /**
- * Compares locks with etcd's lock service and Curator's {@code InterProcessMutex}, set up as in
- * {@link StoreBesideRivals}. In each round, every side in turn has one client that acquires and releases a lock, and
+ * Compares locks with etcd's lock service and Curator's {@code InterProcessMutex}, each with three nodes on
+ * the loopback. In each round, every side in turn has one client that acquires and releases a lock, and
  * then 32 clients on all nodes that wait for one lock; Quorate also 1000. At the end, it idles with and without 10,000
  * locks. Prints {@link Results}.
  *
@@ -61,18 +61,18 @@ public final class LocksBesideRivals {
             run.holdMany(quorate, Duration.ofSeconds(args.length > 2 ? Long.parseLong(args[2]) : 30));
             run.results.summary();
         } finally {
-            StoreBesideRivals.delete(directory);
+            Disk.delete(directory);
         }
         System.exit(0);
     }
 
     private void compare(QuorateStore quorate, Path directory) throws Exception {
-        try (EtcdStore etcd = new EtcdStore(directory);
+        try (EtcdLocks etcd = new EtcdLocks(directory);
                 CuratorLocks curator = new CuratorLocks(directory)) {
             Map<String, LockSide> sides = new TreeMap<>(Map.of("etcd", etcd, "curator", curator, "quorate", quorate));
             for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
                 if (round == 0) results.clear();
-                results.report("disk", Map.of("fdatasyncMillis", StoreBesideRivals.syncMillis(directory)));
+                results.report("disk", Map.of("fdatasyncMillis", Disk.syncMillis(directory)));
                 for (String name : sides.keySet()) report(name + ", acquire and release", alone(sides.get(name)));
                 for (String name : sides.keySet()) report(name + ", 32 waiting", handOver(sides.get(name), 32));
                 if (round >= 0) report("quorate, 1000 waiting", handOver(quorate, 1000));
@@ -81,8 +81,7 @@ public final class LocksBesideRivals {
     }
 
     private void report(String what, LongStream nanos) {
-        results.report(
-                what, StoreBesideRivals.figures(new StoreLoad(nanos.sorted().toArray(), duration)));
+        results.report(what, new StoreLoad(nanos.sorted().toArray(), duration).figures());
     }
 
     private LongStream alone(LockSide side) throws Exception {
@@ -105,7 +104,7 @@ public final class LocksBesideRivals {
         try {
             List<Future<?>> clients = new ArrayList<>();
             for (int i = 0; i < waiting; i++) {
-                Callable<AutoCloseable> client = side.lockClient(i % StoreSide.NODES, "wanted");
+                Callable<AutoCloseable> client = side.lockClient(i % LockSide.NODES, "wanted");
                 clients.add(threads.submit(() -> {
                     while (!isOver.get()) {
                         AutoCloseable held = client.call();
@@ -131,7 +130,7 @@ public final class LocksBesideRivals {
         for (int round = 0; round < rounds; round++) {
             results.report("idle, no lock", idle(nodes, time));
             List<CompletableFuture<Lease>> requests = IntStream.range(0, MANY_LOCKS)
-                    .mapToObj(i -> nodes.node(i % StoreSide.NODES).locks().acquire("many/" + i))
+                    .mapToObj(i -> nodes.node(i % LockSide.NODES).locks().acquire("many/" + i))
                     .toList();
             List<Lease> leases = requests.stream().map(CompletableFuture::join).toList();
             results.report("idle, " + MANY_LOCKS + " locks", idle(nodes, time));

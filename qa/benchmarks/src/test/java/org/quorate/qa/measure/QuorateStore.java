@@ -18,7 +18,7 @@ import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
 
 /** Nodes of Quorate in this JVM, one link, aes256 and sha256, default timers. */
-final class QuorateStore implements StoreSide, LockSide {
+final class QuorateStore implements LockSide, AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final Path directory;
@@ -90,11 +90,10 @@ final class QuorateStore implements StoreSide, LockSide {
 
     @Override
     public int bestNode() {
-        return 0;
+        return status().sequencer().orElseThrow().value() - 1;
     }
 
-    @Override
-    public void put(int node, String path, byte[] value) {
+    void put(int node, String path, byte[] value) {
         nodes.get(node).store().put(path, value).join();
     }
 

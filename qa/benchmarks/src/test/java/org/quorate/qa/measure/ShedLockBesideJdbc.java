@@ -48,8 +48,8 @@ public final class ShedLockBesideJdbc {
             new ShedLockBesideJdbc(new QuorateLockProvider(store.node(0)), jdbcProvider(postgres), duration)
                     .run(rounds, nodes);
         } finally {
-            StoreBesideRivals.delete(nodes);
-            StoreBesideRivals.delete(database);
+            Disk.delete(nodes);
+            Disk.delete(database);
         }
         System.exit(0);
     }
@@ -70,7 +70,7 @@ public final class ShedLockBesideJdbc {
             throw new IllegalStateException("a free lock was refused");
         for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
             if (round == 0) results.clear();
-            results.report("disk", Map.of("fdatasyncMillis", StoreBesideRivals.syncMillis(directory)));
+            results.report("disk", Map.of("fdatasyncMillis", Disk.syncMillis(directory)));
             compare(
                     "lock and unlock",
                     round,
@@ -93,8 +93,8 @@ public final class ShedLockBesideJdbc {
         StoreLoad second = repeat(isQuorateFirst ? jdbc : quorate, operation);
         StoreLoad ours = isQuorateFirst ? first : second;
         StoreLoad theirs = isQuorateFirst ? second : first;
-        results.report("quorate, " + what, StoreBesideRivals.figures(ours));
-        results.report("jdbc, " + what, StoreBesideRivals.figures(theirs));
+        results.report("quorate, " + what, ours.figures());
+        results.report("jdbc, " + what, theirs.figures());
         results.report("quorate / jdbc, " + what, Map.of("p50Ratio", ours.millis(50) / theirs.millis(50)));
     }
 

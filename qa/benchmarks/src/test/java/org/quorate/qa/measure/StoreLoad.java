@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -12,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /**
- * Writers that each replace one value of 1 KiB after the other, and how long each write took.
+ * How long each call of a load took. {@link #run} makes one: writers that each replace one value of 1 KiB after the other.
  *
  * @param nanos the times, sorted
  */
@@ -22,13 +24,13 @@ record StoreLoad(long[] nanos, Duration duration) {
     private static final int PATHS = 50;
 
     /** Runs writers on these nodes until the time has passed. */
-    static StoreLoad run(StoreSide side, List<Integer> nodes, Duration duration) {
+    static StoreLoad run(QuorateStore side, List<Integer> nodes, Duration duration) {
         long end = System.nanoTime() + duration.toNanos();
         return run(side, nodes, () -> System.nanoTime() >= end);
     }
 
     /** Runs writers on these nodes until {@code isOver}. */
-    static StoreLoad run(StoreSide side, List<Integer> nodes, BooleanSupplier isOver) {
+    static StoreLoad run(QuorateStore side, List<Integer> nodes, BooleanSupplier isOver) {
         ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
         try {
             long start = System.nanoTime();
@@ -48,22 +50,22 @@ record StoreLoad(long[] nanos, Duration duration) {
         }
     }
 
-    private static long[] write(StoreSide side, int node, String directory, BooleanSupplier isOver) {
+    private static long[] write(QuorateStore side, int node, String directory, BooleanSupplier isOver) {
         LongStream.Builder times = LongStream.builder();
         byte[] value = new byte[VALUE_BYTES];
-        try {
-            long before = System.nanoTime();
-            for (int i = 0; !isOver.getAsBoolean(); i++) {
-                ThreadLocalRandom.current().nextBytes(value);
-                side.put(node, directory + "/" + i % PATHS, value);
-                long after = System.nanoTime();
-                times.add(after - before);
-                before = after;
-            }
-            return times.build().toArray();
-        } catch (Exception failed) {
-            throw new IllegalStateException("a write to " + side.getClass().getSimpleName() + " has failed", failed);
+        long before = System.nanoTime();
+        for (int i = 0; !isOver.getAsBoolean(); i++) {
+            ThreadLocalRandom.current().nextBytes(value);
+            side.put(node, directory + "/" + i % PATHS, value);
+            long after = System.nanoTime();
+            times.add(after - before);
+            before = after;
         }
+        return times.build().toArray();
+    }
+
+    Map<String, Double> figures() {
+        return new TreeMap<>(Map.of("p50Millis", millis(50), "p99Millis", millis(99), "perSecond", perSecond()));
     }
 
     double millis(int percentile) {

@@ -24,7 +24,7 @@ import org.quorate.qa.measure.NetworkSide.Product;
  *
  * <pre>{@code
  * examples/measure StoreOnNetwork sides=quorate cases=writes nodes=3 rtt=2 stretch=3 \
- *     jvm=-XX:StartFlightRecording=filename=/tmp/host%h.jfr,settings=profile,delay=25s
+ *     jvm=-XX:StartFlightRecording=filename=/tmp/node%h.jfr,settings=profile,delay=25s
  * }</pre>
  */
 public final class StoreOnNetwork {

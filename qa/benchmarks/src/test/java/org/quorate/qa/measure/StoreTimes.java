@@ -24,7 +24,14 @@ import org.quorate.StoreEntry;
 import org.quorate.Transaction;
 import org.quorate.interop.Await;
 
-/** What only Quorate's store is measured for: reading, changes of the membership, a new node, and doing nothing. */
+/**
+ * What only Quorate's store is measured for: reading, changes of the membership, a new node, and doing nothing. Three
+ * nodes run in this JVM, on the loopback. Prints {@link Results}.
+ *
+ * <pre>{@code
+ * examples/measure StoreTimes [ROUNDS [SECONDS [IDLE_SECONDS]]]
+ * }</pre>
+ */
 record StoreTimes(QuorateStore nodes) {
     static final String DISK_WRITES = "store.disk-writes";
 
@@ -34,7 +41,32 @@ record StoreTimes(QuorateStore nodes) {
     private static final int LARGE_VALUES = 127 << 4;
 
     private static final int VALUES_AT_ONCE = 15;
-    private static final int LAST = StoreSide.NODES - 1;
+    private static final int LAST = LockSide.NODES - 1;
+
+    /** Without arguments: five rounds, six seconds for each measurement, one minute without requests. */
+    public static void main(String[] args) throws Exception {
+        int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 5;
+        Duration duration = Duration.ofSeconds(args.length > 1 ? Long.parseLong(args[1]) : 6);
+        Duration idle = Duration.ofSeconds(args.length > 2 ? Long.parseLong(args[2]) : 60);
+        Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "store-");
+        try (QuorateStore nodes = new QuorateStore(directory)) {
+            StoreTimes times = new StoreTimes(nodes);
+            StoreLoad.run(nodes, List.of(0, 1, LAST), duration.multipliedBy(3)); // for the compilers
+            Results results = new Results();
+            for (int round = 0; round < rounds; round++) {
+                results.report("reads in one thread", Map.of("perSecond", times.readsPerSecond(duration)));
+                results.report("write after a node has left", Map.of("millis", times.leaveToWriteMillis()));
+                results.report("write after a node has joined", Map.of("millis", times.joinToWriteMillis()));
+            }
+            results.report("idle", times.idle(idle));
+            results.report("disk", Map.of("fdatasyncMillis", Disk.syncMillis(directory)));
+            results.report("new node, 127 MiB", times.newNode(duration));
+            results.summary();
+        } finally {
+            Disk.delete(directory);
+        }
+        System.exit(0);
+    }
 
     /** Reads values of 1 KiB in one thread. */
     double readsPerSecond(Duration duration) {
@@ -62,7 +94,7 @@ record StoreTimes(QuorateStore nodes) {
     /** Starts this node again, with the same measurement. */
     double joinToWriteMillis() {
         double millis = viewToWriteMillis(() -> nodes.start(LAST));
-        nodes.awaitReplicas(StoreSide.NODES);
+        nodes.awaitReplicas(LockSide.NODES);
         return millis;
     }
 
@@ -98,13 +130,13 @@ record StoreTimes(QuorateStore nodes) {
         List<Integer> writers = List.of(0, 1);
         StoreLoad before = StoreLoad.run(nodes, writers, duration);
         nodes.node(LAST).close();
-        StoreBesideRivals.delete(nodes.directory(LAST));
+        Disk.delete(nodes.directory(LAST));
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<StoreLoad> load =
                 CompletableFuture.supplyAsync(() -> StoreLoad.run(nodes, writers, isOver::get));
         long start = System.nanoTime();
         nodes.start(LAST);
-        nodes.awaitReplicas(StoreSide.NODES);
+        nodes.awaitReplicas(LockSide.NODES);
         double seconds = (System.nanoTime() - start) / 1e9;
         isOver.set(true);
         StoreLoad meanwhile = load.join();
@@ -124,7 +156,7 @@ record StoreTimes(QuorateStore nodes) {
     /** Raises the limit from 16 MiB to the greatest that is possible. There is no command for it yet. */
     private void raiseLimit() throws SQLException {
         nodes.close();
-        for (int node = 0; node < StoreSide.NODES; node++) {
+        for (int node = 0; node < LockSide.NODES; node++) {
             Path file = nodes.directory(node).resolve("store.db");
             try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
                     Statement statement = connection.createStatement()) {
@@ -143,7 +175,7 @@ record StoreTimes(QuorateStore nodes) {
         long transactions = nodes.counter(DISK_WRITES);
         Await.pass(duration);
         long changedFiles = 0;
-        for (int node = 0; node < StoreSide.NODES; node++)
+        for (int node = 0; node < LockSide.NODES; node++)
             try (Stream<Path> files = Files.list(nodes.directory(node))) {
                 for (Path file : files.toList())
                     if (Files.getLastModifiedTime(file).compareTo(start) > 0) changedFiles++;

@@ -49,12 +49,17 @@ public final class EtcdClient implements Closeable {
         frame(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(4).putInt(1 << 30).array());
     }
 
-    /** Returns the role of the member. */
-    public Role role() throws IOException {
-        Map<Integer, Object> status = call("/etcdserverpb.Maintenance/Status");
-        Object leader = status.get(4);
-        if (leader == null) return Role.STARTING;
-        return leader.equals(fields(ByteBuffer.wrap((byte[]) status.get(1))).get(2)) ? Role.LEADER : Role.FOLLOWER;
+    /** Returns the role of the member at a port. */
+    public static Role role(int port) {
+        try (EtcdClient etcd = new EtcdClient(port)) {
+            Map<Integer, Object> status = etcd.call("/etcdserverpb.Maintenance/Status");
+            Object leader = status.get(4);
+            if (leader == null) return Role.STARTING;
+            Object self = fields(ByteBuffer.wrap((byte[]) status.get(1))).get(2);
+            return leader.equals(self) ? Role.LEADER : Role.FOLLOWER;
+        } catch (IOException notYet) {
+            return Role.STARTING;
+        }
     }
 
     void put(String key, byte[] value) throws IOException {

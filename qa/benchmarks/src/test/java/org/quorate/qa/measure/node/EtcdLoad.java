@@ -11,11 +11,7 @@ final class EtcdLoad extends LoadNode {
 
     @Override
     Role role() {
-        try (EtcdClient etcd = new EtcdClient(ETCD_PORT)) {
-            return etcd.role();
-        } catch (IOException notYet) {
-            return Role.STARTING;
-        }
+        return EtcdClient.role(ETCD_PORT);
     }
 
     @Override
