@@ -36,10 +36,9 @@ final class QuorateStore implements LockSide, AutoCloseable {
         startAll();
     }
 
-    void startAll() {
+    private void startAll() {
         List<CompletableFuture<ClusterManager>> starting = new ArrayList<>();
         for (int node = 0; node < NODES; node++) starting.add(builder(node).startAsync());
-        nodes.clear();
         starting.forEach(node -> nodes.add(node.join()));
         awaitReplicas(NODES);
     }

@@ -4,10 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,10 +31,9 @@ import org.quorate.interop.Await;
 record StoreTimes(QuorateStore nodes) {
     static final String DISK_WRITES = "store.disk-writes";
 
-    private static final long MAX_BYTES = 128L << 20;
     private static final int LARGE_VALUE = 1 << 16;
-    /** Leaves 1 MiB for the writers. */
-    private static final int LARGE_VALUES = 127 << 4;
+    /** Leaves 1 MiB of the limit for the writers. */
+    private static final int LARGE_VALUES = 15 << 4;
 
     private static final int VALUES_AT_ONCE = 15;
     private static final int LAST = LockSide.NODES - 1;
@@ -60,7 +55,7 @@ record StoreTimes(QuorateStore nodes) {
             }
             results.report("idle", times.idle(idle));
             results.report("disk", Map.of("fdatasyncMillis", Disk.syncMillis(directory)));
-            results.report("new node, 127 MiB", times.newNode(duration));
+            results.report("new node, 15 MiB", times.newNode(duration));
             results.summary();
         } finally {
             Disk.delete(directory);
@@ -114,8 +109,7 @@ record StoreTimes(QuorateStore nodes) {
     }
 
     /** Fills the store, and replaces a node by a new one with an empty disk while the others write. */
-    Map<String, Double> newNode(Duration duration) throws IOException, SQLException {
-        raiseLimit();
+    Map<String, Double> newNode(Duration duration) throws IOException {
         ClusterStore store = nodes.node(0).store();
         for (StoreEntry each : store.list("")) store.delete(each.path()).join();
         byte[] value = new byte[LARGE_VALUE];
@@ -151,19 +145,6 @@ record StoreTimes(QuorateStore nodes) {
                 meanwhile.millis(50),
                 "p99Millis",
                 meanwhile.millis(99)));
-    }
-
-    /** Raises the limit from 16 MiB to the greatest that is possible. There is no command for it yet. */
-    private void raiseLimit() throws SQLException {
-        nodes.close();
-        for (int node = 0; node < LockSide.NODES; node++) {
-            Path file = nodes.directory(node).resolve("store.db");
-            try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
-                    Statement statement = connection.createStatement()) {
-                statement.executeUpdate("UPDATE quorate_state SET max_bytes = " + MAX_BYTES);
-            }
-        }
-        nodes.startAll();
     }
 
     /**
