@@ -388,6 +388,11 @@ public final class KnetEngine implements AutoCloseable {
         }
 
         @Override
+        public void repeatPing(Link link, long sentAtNanos) {
+            if (!link.isPingOpen(sentAtNanos)) transmitter.pingNow(link, sentAtNanos);
+        }
+
+        @Override
         public void sendProbe(Link link, int packetBytes, int plainBytes) {
             transmitter.probe(link, packetBytes, plainBytes);
         }

@@ -44,6 +44,9 @@ final class Link implements LinkEffect.Host {
 
         void sendPing(Link link, long sentAtNanos);
 
+        /** Send a ping that does not count in the statistics. */
+        void repeatPing(Link link, long sentAtNanos);
+
         void sendProbe(Link link, int packetBytes, int plainBytes);
 
         /** Nothing arrives over the link: send a ping that makes the network report errors. */
@@ -319,6 +322,8 @@ final class Link implements LinkEffect.Host {
             long late = nowNanos - monitor.deadlineNanos();
             if (late > LinkMonitor.TICK_NANOS) health.paused(late);
             monitor.tick(nowNanos, toEffects);
+            // With the default timers, one lost ping takes a link down. That is only useful if another can take over.
+            if (monitor.missesPong(nowNanos) && selector.usable() == 1 << number) owner.repeatPing(this, nowNanos);
         }
         if (nowNanos >= search.deadlineNanos()) search.tick(nowNanos, toEffects);
         perform();

@@ -182,6 +182,12 @@ public final class LinkMonitor implements Engine<LinkMonitor.Input, LinkEffect> 
         return up;
     }
 
+    /** Returns whether the link is up, but the answer to its last periodic ping should have arrived. */
+    boolean missesPong(long nowNanos) {
+        long waited = nowNanos - lastPingNanos;
+        return up && lastPongNanos < lastPingNanos && waited > Math.max(TICK_NANOS / 2, 4 * latencyMicros * 1000);
+    }
+
     /** Returns how many answers the link still needs to come up. */
     int pongsMissing() {
         return config.pongCount() + 1 - pongsWhileDown;
