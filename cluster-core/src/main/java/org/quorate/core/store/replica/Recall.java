@@ -36,4 +36,14 @@ final class Recall {
     SortedMap<UUID, LogEnd> confirmed() {
         return confirmed;
     }
+
+    /** The same with the acknowledgements of a direct view, whose reports come too late for the last checkpoint. */
+    SortedMap<UUID, LogEnd> confirmed(Agreement agreement) {
+        SortedMap<UUID, LogEnd> all = new TreeMap<>(confirmed);
+        for (Report each : agreement.reports().values()) {
+            long length = agreement.onDisk(each);
+            if (length > 0) all.replace(each.replica(), new LogEnd(agreement.view(), length));
+        }
+        return all;
+    }
 }

@@ -271,8 +271,14 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         diskDeadline = nowNanos + DISK_TIMEOUT_NANOS;
         boolean isCheckpointDue = nextCheckpoint <= nowNanos || replica.log.needsCheckpoint();
         if (isCheckpointDue) nextCheckpoint = nowNanos + CHECKPOINT_INTERVAL_NANOS;
-        out.add(new Write(
-                replica.log.write(replica.applied.checkpoint(), replica.recall.confirmed(), isCheckpointDue)));
+        out.add(new Write(nextTransaction(isCheckpointDue)));
+    }
+
+    private LogChange nextTransaction(boolean isCheckpointDue) {
+        SortedMap<UUID, LogEnd> confirmed = isCheckpointDue && session != null
+                ? replica.recall.confirmed(session.agreement())
+                : replica.recall.confirmed();
+        return replica.log.write(replica.applied.checkpoint(), confirmed, isCheckpointDue);
     }
 
     /**
@@ -283,7 +289,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     public Optional<LogChange> stop() {
         LogChange unused = replica.log.written();
         if (!replica.log.isCheckpointOld()) return Optional.empty();
-        return Optional.of(replica.log.write(replica.applied.checkpoint(), replica.recall.confirmed(), true));
+        return Optional.of(nextTransaction(true));
     }
 
     @Override
