@@ -21,7 +21,8 @@ enum AllCodecs {
     SYNC,
     CMAP,
     CFG,
-    CPG;
+    CPG,
+    DIRECT;
 
     /**
      * What the codec makes of some octets.
@@ -34,6 +35,9 @@ enum AllCodecs {
             return value != null;
         }
     }
+
+    /** A {@link DirectPacket} that is compared by its content. */
+    private record Direct(int nodeId, ByteBuffer message) {}
 
     Outcome decode(byte[] octets, boolean littleEndian) {
         ByteBuffer in = ByteBuffer.wrap(octets);
@@ -52,6 +56,10 @@ enum AllCodecs {
             case CMAP -> outcome(ConfigVersionMessage.decode(in, littleEndian));
             case CFG -> outcome(CfgMessage.decode(in, littleEndian));
             case CPG -> outcome(CpgMessage.decode(in, littleEndian));
+            case DIRECT ->
+                DirectPacket.decode(octets)
+                        .map(packet -> new Outcome(new Direct(packet.nodeId(), ByteBuffer.wrap(packet.message())), ""))
+                        .orElse(new Outcome(null, "another kind of packet"));
         };
     }
 
@@ -68,6 +76,7 @@ enum AllCodecs {
         if (message instanceof ConfigVersionMessage version) return version.encode();
         if (message instanceof CfgMessage cfg) return cfg.encode();
         if (message instanceof CpgMessage cpg) return cpg.encode();
+        if (message instanceof Direct direct) return new DirectPacket(direct.nodeId, direct.message.array()).encode();
         if (message instanceof GroupHeader groups)
             return GroupHeader.prefix(groups.names().get(0));
         throw new AssertionError(message);
@@ -102,6 +111,7 @@ enum AllCodecs {
                     default -> new CfgMessage.CryptoPhase(random.nextInt());
                 };
             case CPG -> randomCpg(random);
+            case DIRECT -> new Direct(random.nextInt(), ByteBuffer.wrap(octets(random, 1, 100)));
         };
     }
 

@@ -3,6 +3,7 @@ package org.quorate.core.protocol.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.quorate.RingId;
 import org.quorate.core.formats.Samples;
@@ -35,5 +36,29 @@ class OwnMessageSamplesTest {
         Samples samples = Samples.of("silence-report", 1);
         samples.assertWritten("two-silent", report.encode());
         samples.assertRead("two-silent", Parsed.ok(report), RingMessage::decode);
+    }
+
+    @Test
+    void directPackets() {
+        Samples.of("direct-packet", 1)
+                .assertBothWays(
+                        "three-bytes",
+                        new DirectPacket(2, new byte[] {1, 2, 3}),
+                        DirectPacket::encode,
+                        bytes -> DirectPacket.decode(bytes).orElseThrow());
+    }
+
+    @Test
+    void aDirectPacketIsAnEmptySilenceReportOfNoRingToEarlierReleases() {
+        assertThat(RingMessage.decode(new DirectPacket(2, new byte[] {1, 2, 3}).encode()))
+                .isEqualTo(Parsed.ok(new SilenceReport(2, 0, new RingId(0, 0), List.of())));
+    }
+
+    @Test
+    void noMessageOfTheRingIsTakenForADirectPacket() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 2000; i++)
+            assertThat(DirectPacket.decode(AllCodecs.encode(AllCodecs.RING.random(random))))
+                    .isEmpty();
     }
 }

@@ -8,9 +8,17 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
+import org.quorate.core.store.replica.DirectMessage.Ack;
+import org.quorate.core.store.replica.DirectMessage.Answer;
+import org.quorate.core.store.replica.DirectMessage.Ordered;
+import org.quorate.core.store.replica.DirectMessage.Proposal;
+import org.quorate.core.store.replica.DirectMessage.Propose;
+import org.quorate.core.store.replica.DirectMessage.Query;
+import org.quorate.core.store.replica.DirectMessage.Taken;
 import org.quorate.core.store.replica.ReplicaMessage.Append;
 import org.quorate.core.store.replica.ReplicaMessage.Body;
 import org.quorate.core.store.replica.ReplicaMessage.Entries;
@@ -28,7 +36,8 @@ class ReplicaMessageCodecTest {
     void messagesSurviveEncoding() {
         Random random = new Random(1);
         for (int i = 0; i < 2000; i++) {
-            ReplicaMessage message = new ReplicaMessage(STORE, VIEW, random(random));
+            ReplicaMessage message =
+                    new ReplicaMessage(STORE, VIEW, random(random), 1 + random.nextInt(127), random.nextBoolean());
             byte[] bytes = ReplicaMessageCodec.encode(message);
             ReplicaMessage decoded = ReplicaMessageCodec.decode(bytes).orElseThrow();
             if (message.body() instanceof SnapshotPiece sent)
@@ -43,7 +52,10 @@ class ReplicaMessageCodecTest {
         Random random = new Random(2);
         for (int i = 0; i < 50_000; i++) {
             byte[] bytes = ReplicaMessageCodec.encode(new ReplicaMessage(STORE, VIEW, random(random)));
-            ReplicaMessageCodec.decode(Mutation.of(bytes, random));
+            ReplicaMessageCodec.decode(Mutation.of(bytes, random))
+                    .filter(message -> message.body() instanceof DirectMessage)
+                    .ifPresent(message -> assertThat(ReplicaMessageCodec.decode(ReplicaMessageCodec.encode(message)))
+                            .contains(message));
         }
         assertThat(ReplicaMessageCodec.decode(new byte[0])).isEmpty();
     }
@@ -53,6 +65,32 @@ class ReplicaMessageCodecTest {
         LogEntry epoch = new LogEntry.Epoch(VIEW, List.of(), new TreeMap<>());
         byte[] bytes = ReplicaMessageCodec.encode(new ReplicaMessage(STORE, VIEW, new Append(epoch)));
         assertThat(ReplicaMessageCodec.decode(bytes)).isEmpty();
+    }
+
+    @Test
+    void directMessagesWithEpochsOrImpossibleNumbersAreRejected() {
+        LogEntry epoch = new LogEntry.Epoch(VIEW, List.of(), new TreeMap<>());
+        for (DirectMessage each : List.of(
+                new Propose(1, List.of(new Proposal(epoch, 0))),
+                new Ordered(1, List.of(epoch), 0, 0, false),
+                new Ordered(Long.MAX_VALUE, List.of(), 0, 0, false),
+                new Ack(1, -1, false),
+                new Query(-1)))
+            assertThat(ReplicaMessageCodec.decode(ReplicaMessageCodec.encode(new ReplicaMessage(STORE, VIEW, each))))
+                    .as("%s", each)
+                    .isEmpty();
+    }
+
+    @Test
+    void aDirectMessageThatIsCutOffOrTooLongIsRejected() {
+        Random random = new Random(3);
+        for (int i = 0; i < 50; i++) {
+            byte[] bytes = ReplicaMessageCodec.encode(new ReplicaMessage(STORE, VIEW, direct(random)));
+            for (int length = 0; length <= bytes.length + 1; length++)
+                assertThat(ReplicaMessageCodec.decode(Arrays.copyOf(bytes, length))
+                                .isPresent())
+                        .isEqualTo(length == bytes.length);
+        }
     }
 
     @Test
@@ -66,6 +104,7 @@ class ReplicaMessageCodecTest {
     private static Body random(Random random) {
         UUID replica = new UUID(random.nextLong(), random.nextLong());
         long position = random.nextLong() >>> 1;
+        if (random.nextBoolean()) return direct(random);
         return switch (random.nextInt(5)) {
             case 0 ->
                 new Report(
@@ -87,6 +126,26 @@ class ReplicaMessageCodecTest {
                                 new TreeMap<>(Map.of(replica, position)),
                                 List.of(new GroupMember(NodeId.of(1 + random.nextInt(9)), random.nextInt()))));
             default -> new Entries(replica, List.of(LogEntryCodecTest.random(random), request(random)));
+        };
+    }
+
+    private static DirectMessage direct(Random random) {
+        long[] numbers = random.longs(3, 0, Long.MAX_VALUE / 2).toArray();
+        NodeId node = NodeId.of(1 + random.nextInt(9));
+        List<LogEntry> entries =
+                Stream.generate(() -> request(random)).limit(random.nextInt(4)).toList();
+        return switch (random.nextInt(6)) {
+            case 0 ->
+                new Propose(
+                        numbers[0],
+                        entries.stream()
+                                .map(each -> new Proposal(each, numbers[1]))
+                                .toList());
+            case 1 -> new Taken(node, numbers[0]);
+            case 2 -> new Ordered(numbers[0], entries, numbers[1], numbers[2], random.nextBoolean());
+            case 3 -> new Ack(numbers[0], numbers[1], random.nextBoolean());
+            case 4 -> new Query(numbers[0]);
+            default -> new Answer(node, numbers[0], numbers[1]);
         };
     }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.formats.Samples;
+import org.quorate.core.store.replica.DirectMessage.Proposal;
 
 /** Log entries and the messages of replicas keep their recorded bytes. */
 class ReplicaSamplesTest {
@@ -55,6 +56,26 @@ class ReplicaSamplesTest {
                 new ReplicaMessage.Report(APPLE, new ViewId(36, 2), 100, 98, 1, Electorate.of(TWO), false);
         message("report-with-rules-2", report, 2);
         message("doubt", new ReplicaMessage.Doubt(report), 2);
+    }
+
+    @Test
+    void messagesOfADirectView() {
+        direct("report", new ReplicaMessage.Report(APPLE, new ViewId(36, 2), 100, 98, 1, Electorate.of(TWO), false));
+        direct("propose", new DirectMessage.Propose(5, List.of(new Proposal(REQUEST, 0), new Proposal(VOTERS, 99))));
+        direct("taken", new DirectMessage.Taken(NodeId.of(2), 6));
+        direct("ordered", new DirectMessage.Ordered(101, List.of(REQUEST, VOTERS), 100, 98, true));
+        direct("ack", new DirectMessage.Ack(102, 101, true));
+        direct("query", new DirectMessage.Query(7));
+        direct("answer", new DirectMessage.Answer(NodeId.of(2), 7, 101));
+    }
+
+    private static void direct(String name, ReplicaMessage.Body body) {
+        Samples.of("direct-message", 1)
+                .assertBothWays(
+                        name,
+                        new ReplicaMessage(STORE, VIEW, body, 2, true),
+                        ReplicaMessageCodec::encode,
+                        bytes -> ReplicaMessageCodec.decode(bytes).orElseThrow());
     }
 
     private static void entry(String name, LogEntry entry) {
