@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.ReplicaWorld.Sent;
 import org.quorate.core.store.replica.ReplicaWorld.Tie;
@@ -59,6 +60,63 @@ class HostileReplicaTest {
             }
         }
         return engine.malformedMessages();
+    }
+
+    @Test
+    void changedAndRepeatedMessagesOfADirectViewThrowNothing() {
+        System.out.println("quorate.seed=" + SEED);
+        Random random = new Random(SEED);
+        long dropped = 0;
+        for (int run = 0; run < Integer.getInteger("quorate.store.runs", 300); run++) dropped += runDirect(random);
+        assertThat(dropped).isPositive();
+    }
+
+    /** Replays the inputs of one replica. Once its view is direct, messages are changed, and take the other way. */
+    private static long runDirect(Random random) {
+        DirectLimits small = new DirectLimits(80, 100, 200, 1000, 9);
+        ReplicaLimits limits = new ReplicaLimits(1 + random.nextInt(30), 1 << 20, 100, 1 << 20, Rules.NEWEST, small);
+        ReplicaWorld world = new ReplicaWorld(
+                new SplittableRandom(random.nextLong()), 4, 0, 0, Tie.NOTHING, limits, PlantedFault.NONE, () -> true);
+        world.form(world.nodes);
+        world.settle(2);
+        SimulatedReplica victim = world.nodes.get(random.nextInt(4));
+        ReplicaEngine engine = new ReplicaEngine(victim.id, victim.disk, new Anything(), limits);
+        List<ReplicaInput> inputs = new ArrayList<>(List.of(new ReplicaInput.AllowDirect(true)));
+        victim.onInput = inputs::add;
+        world.form(world.nodes);
+        world.settle(1);
+        int harmless = inputs.size();
+        for (int i = 0; i < 10; i++) {
+            SimulatedReplica node = world.nodes.get(random.nextInt(4));
+            node.submit(ReplicaWorld.SECOND);
+            node.read(ReplicaWorld.SECOND);
+            node.tellOthers();
+            world.run(2 * ReplicaWorld.HOP_NANOS, null);
+        }
+        world.settle(1);
+
+        for (int i = 0; i < inputs.size(); i++) {
+            long nowNanos = i * 5 * ReplicaWorld.HOP_NANOS;
+            engine.step(nowNanos, inputs.get(i), effect -> {});
+            if (i >= harmless && random.nextInt(3) == 0) {
+                ReplicaInput any = inputs.get(harmless + random.nextInt(inputs.size() - harmless));
+                GroupMember sender = world.nodes.get(random.nextInt(4)).member;
+                engine.step(nowNanos, changed(any, sender, random), effect -> {});
+            }
+            engine.tick(nowNanos, effect -> {});
+        }
+        return engine.malformedMessages();
+    }
+
+    private static ReplicaInput changed(ReplicaInput input, GroupMember sender, Random random) {
+        byte[] bytes;
+        if (input instanceof ReplicaInput.Direct direct) bytes = direct.payload();
+        else if (input instanceof ReplicaInput.Message message) bytes = message.payload();
+        else return new ReplicaInput.Sending();
+        byte[] payload = random.nextInt(4) == 0 ? bytes : Mutation.of(bytes, random);
+        return random.nextBoolean()
+                ? new ReplicaInput.Direct(sender.node(), payload)
+                : new ReplicaInput.Message(sender, payload);
     }
 
     /** Accepts all data. */

@@ -226,7 +226,79 @@ enum PlantedFault {
                     end.receiver(),
                     new Checkpoint(checkpoint.position(), checkpoint.voters(), new TreeMap<>(), checkpoint.members()));
         }
-    };
+    },
+
+    // ---- direct views; see DirectFaults
+
+    /** A read waits for the token, as it does without a sequencer. */
+    DIRECT_READ_BY_TOKEN(Focus.ANYTHING, Paths.DIRECT),
+
+    /** The view becomes direct although a member does not allow that. */
+    DIRECT_BESIDE_OLD(Focus.ANYTHING, Paths.MIXED),
+
+    /** What the ring orders behind the switch is still appended. */
+    APPEND_AFTER_SWITCH(Focus.ANYTHING, Paths.DIRECT),
+
+    /** Direct messages count before the replica has come to the switch. */
+    DIRECT_BEFORE_SWITCH(Focus.ANYTHING, Paths.DIRECT),
+
+    /** Direct messages of other views count. */
+    DIRECT_WITHOUT_VIEW(Focus.ANYTHING, Paths.DIRECT),
+
+    /** The sequencer takes a proposal although the one before is missing. */
+    PROPOSAL_OVERTAKES(Focus.ANYTHING, Paths.DIRECT),
+
+    /** An entry is appended although the one before is missing. */
+    ENTRY_BEHIND_GAP(Focus.ANYTHING, Paths.DIRECT),
+
+    /** A disk that does not have the epoch yet acknowledges its length. */
+    ACK_OF_OLD_EPOCH(Focus.ANYTHING, Paths.DIRECT),
+
+    /** The answer to an earlier query counts for a read. */
+    OLD_ANSWER(Focus.ANYTHING, Paths.DIRECT),
+
+    /** A read does not wait for what the others had on disk. */
+    READ_NOT_APPLIED(Focus.ANYTHING, Paths.DIRECT),
+
+    /** The sequencer reads without asking anybody. */
+    SEQUENCER_READS_ALONE(Focus.ANYTHING, Paths.DIRECT),
+
+    /** A read is content with a majority of those who voted when it began. */
+    READ_OF_FORMER_VOTERS(Focus.CALM, Paths.DIRECT),
+
+    /** A message of the application is sent without a mark. */
+    NO_MARK(Focus.ANYTHING, Paths.DIRECT),
+
+    /** The sequencer passes on what it has applied in earlier epochs, and that counts as a commit of this one. */
+    COMMIT_BEFORE_EPOCH(Focus.ANYTHING, Paths.DIRECT) {
+        @Override
+        Agreement agreement(SimulatedReplica node, ViewId view, List<GroupMember> members) {
+            return new ObservedAgreement(node, view, members) {
+                private long early;
+
+                @Override
+                void commit(long position) {
+                    if (position <= source().length()) early = Math.max(early, position);
+                    super.commit(position);
+                }
+
+                @Override
+                long committed() {
+                    return Math.max(early, super.committed());
+                }
+            };
+        }
+    },
+
+    /** The sequencer takes a change of the voters whose sender did not have the last one. */
+    STALE_VOTERS(Focus.ANYTHING, Paths.DIRECT);
+
+    /** Which replicas allow direct views. */
+    enum Paths {
+        RING,
+        MIXED,
+        DIRECT
+    }
 
     /** What a history is about. */
     enum Focus {
@@ -236,17 +308,26 @@ enum PlantedFault {
         /** Frequent changes of the voters. */
         VOTERS,
         /** Disks that are damaged while their nodes are down. */
-        DAMAGE
+        DAMAGE,
+        /** One direct view for long, in which the voters change often, and entries reach one node late. */
+        CALM
     }
 
     /** The histories in which the fault shows. */
     final Focus focus;
+
+    final Paths paths;
 
     PlantedFault() {
         this(Focus.ANYTHING);
     }
 
     PlantedFault(Focus focus) {
+        this(focus, Paths.RING);
+    }
+
+    PlantedFault(Focus focus, Paths paths) {
+        this.paths = paths;
         this.focus = focus;
     }
 

@@ -10,18 +10,19 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /** The simulation finds each planted fault. Prints after how many seeds. */
 @Tag("slow")
 class PlantedFaultTest {
+    private static final String RARE = "EARLY_REPORT|ONE_VOTER_AT_A_TIME|DIRECT_BEFORE_SWITCH|ACK_OF_OLD_EPOCH"
+            + "|SEQUENCER_READS_ALONE|READ_OF_FORMER_VOTERS";
+
     @ParameterizedTest
     @EnumSource(
-            mode = Mode.EXCLUDE,
-            names = {"NONE", "EARLY_REPORT", "ONE_VOTER_AT_A_TIME"})
+            mode = Mode.MATCH_NONE,
+            names = {"NONE", RARE})
     void findsFault(PlantedFault fault) {
         find(fault, 1000);
     }
 
     @ParameterizedTest
-    @EnumSource(
-            mode = Mode.INCLUDE,
-            names = {"EARLY_REPORT", "ONE_VOTER_AT_A_TIME"})
+    @EnumSource(mode = Mode.MATCH_ALL, names = RARE)
     @Tag("long")
     void findsRareFault(PlantedFault fault) {
         find(fault, 100_000);

@@ -112,7 +112,7 @@ class ReplicaEngineTest {
     @Test
     void aRequestThatWasSentIsDecidedByTheNextEpoch() {
         ReplicaWorld world = world(3, 0, Tie.NOTHING);
-        SimulatedReplica sender = world.nodes.get(0);
+        SimulatedReplica sender = world.nodes.get(1);
         long value = sender.submit(SECOND);
         world.form(List.of(sender));
         world.settle(2);
@@ -164,7 +164,7 @@ class ReplicaEngineTest {
 
     @Test
     void aRemovedVoterThatALateProposalBringsBackIsRemovedAgain() {
-        ReplicaWorld world = world(4, 0, Tie.NOTHING);
+        ReplicaWorld world = world(4, 0, Tie.NOTHING, false);
         world.nodes.get(0).step(new ReplicaInput.Retire(NodeId.of(4)));
         world.nodes.get(1).step(new ReplicaInput.Retire(NodeId.of(3)));
         delayProposalOf(world.nodes.get(1), world);
@@ -447,11 +447,19 @@ class ReplicaEngineTest {
                 .allSatisfy(step -> assertThatThrownBy(step::run).isInstanceOf(BrokenInvariantException.class));
     }
 
+    boolean allowsDirect() {
+        return false;
+    }
+
     /** Creates a cluster that serves. */
-    private static ReplicaWorld world(int voters, int learners, Tie tie) {
+    ReplicaWorld world(int voters, int learners, Tie tie) {
+        return world(voters, learners, tie, allowsDirect());
+    }
+
+    private static ReplicaWorld world(int voters, int learners, Tie tie, boolean isDirect) {
         ReplicaLimits limits = new ReplicaLimits(50, 1 << 20, 100, 1 << 20);
-        ReplicaWorld world =
-                new ReplicaWorld(new SplittableRandom(1), voters, learners, 0, tie, limits, PlantedFault.NONE);
+        ReplicaWorld world = new ReplicaWorld(
+                new SplittableRandom(1), voters, learners, 0, tie, limits, PlantedFault.NONE, () -> isDirect);
         world.form(world.nodes);
         world.settle(3);
         return world;

@@ -7,8 +7,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.PlantedFault.Focus;
+import org.quorate.core.store.replica.PlantedFault.Paths;
 import org.quorate.core.store.replica.ReplicaMessage.Append;
 import org.quorate.core.store.replica.ReplicaWorld.Sent;
 import org.quorate.core.store.replica.ReplicaWorld.Tie;
@@ -27,12 +29,21 @@ final class ReplicaSimulation {
     /** Whether nodes change between this release and the one before. */
     private final boolean isMixed;
 
+    private final Paths paths;
+    private final boolean isCalm;
+
     private SimulatedReplica slowDisk;
+    /** A node that falls behind in the ring's order, but not beside the ring. */
+    private SimulatedReplica slowRing;
+
     long done;
 
     ReplicaSimulation(long seed, PlantedFault fault, boolean isTraced) {
         random = new SplittableRandom(seed);
-        Focus focus = fault.focus == Focus.ANYTHING ? List.of(Focus.values()).get(random.nextInt(4)) : fault.focus;
+        paths = fault == PlantedFault.NONE ? List.of(Paths.values()).get(Math.min(random.nextInt(6), 2)) : fault.paths;
+        int foci = paths == Paths.DIRECT ? 5 : 4;
+        Focus focus = fault.focus == Focus.ANYTHING ? List.of(Focus.values()).get(random.nextInt(foci)) : fault.focus;
+        isCalm = focus == Focus.CALM;
         world = switch (focus) {
             case ANYTHING ->
                 random.nextInt(8) == 0
@@ -44,11 +55,12 @@ final class ReplicaSimulation {
                         : world(4, 0, 2 * random.nextInt(2), Tie.DEVICE, fault);
             case VOTERS -> world(2 + 2 * random.nextInt(2), 1, 0, Tie.NOTHING, fault);
             case DAMAGE -> world(2 + random.nextInt(4), 0, random.nextInt(2), Tie.NOTHING, fault);
+            case CALM -> world(1 + random.nextInt(4), 2 + random.nextInt(2), 0, Tie.NOTHING, fault);
         };
         isDamaging = focus == Focus.DAMAGE || (fault == PlantedFault.NONE && random.nextInt(4) == 0);
         isMixed = fault == PlantedFault.NONE && random.nextInt(4) == 0;
         if (isTraced) world.trace = new StringBuilder();
-        voterChanges = focus == Focus.VOTERS ? 100 : random.nextInt(2) == 0 ? 20 : 0;
+        voterChanges = focus == Focus.VOTERS || isCalm ? 100 : random.nextInt(2) == 0 ? 20 : 0;
         steps = 100 + random.nextInt(random.nextBoolean() ? 400 : 2000);
     }
 
@@ -61,7 +73,20 @@ final class ReplicaSimulation {
                 random.nextInt(4) == 0 ? 300 + random.nextInt(2000) : 1 << 20);
         int atLeastOne = voters == 0 ? Math.max(learners, 1) : learners;
         ReplicaLimits limits = random.nextInt(4) == 0 ? ReplicaLimits.DEFAULT : small;
-        return new ReplicaWorld(random, voters, atLeastOne, others, tie, limits, fault);
+        if (paths != Paths.RING && random.nextInt(3) != 0) limits = withSmallDirectLimits(limits);
+        BooleanSupplier allowsDirect = () -> paths == Paths.DIRECT || (paths == Paths.MIXED && random.nextInt(4) != 0);
+        return new ReplicaWorld(random, voters, atLeastOne, others, tie, limits, fault, allowsDirect);
+    }
+
+    /** A request has about 60 to 110 bytes. The limits keep the order of the real ones. */
+    private ReplicaLimits withSmallDirectLimits(ReplicaLimits all) {
+        int message = 1 + random.nextInt(random.nextBoolean() ? 100 : 400);
+        int entry = message + random.nextInt(150);
+        int window = entry + random.nextInt(random.nextBoolean() ? 50 : 1000);
+        int backlog = window + random.nextInt(random.nextBoolean() ? 200 : 5000);
+        DirectLimits direct = new DirectLimits(message, entry, window, backlog, 2 + random.nextInt(8));
+        return new ReplicaLimits(
+                all.keptEntries(), all.keptBytes(), all.pieceBytes(), all.waitingBytes(), all.rules(), direct);
     }
 
     void run() {
@@ -74,8 +99,15 @@ final class ReplicaSimulation {
         int groupChanges = random.nextInt(3) == 0 ? 6 : 0;
         int pauses = random.nextInt(3) == 0 ? 1 + random.nextInt(30) : 0;
         slowDisk = random.nextInt(3) == 0 ? any() : null;
+        DirectLoad direct = paths == Paths.RING ? null : new DirectLoad();
+        if (isCalm) {
+            world.form(List.copyOf(world.nodes));
+            rings = random.nextInt(2);
+            crashes = groupChanges = pauses = 0;
+        }
         for (int i = 0; i < steps; i++) {
             done++;
+            if (direct != null) direct.step(i);
             SimulatedReplica node = any();
             if (!node.isUp) {
                 if (happens(50)) restart(node);
@@ -95,6 +127,45 @@ final class ReplicaSimulation {
             else act(node);
         }
         heal();
+    }
+
+    /** The faults and the additional load of a history with direct views. */
+    private final class DirectLoad {
+        private final int packets = 1 + random.nextInt(8);
+        private final int faultyPercent = new int[] {0, 5, 20, 60}[random.nextInt(4)];
+        private final int latePackets = random.nextInt(100);
+        private final int cuts = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 0;
+        private final int reads = isCalm || random.nextBoolean() ? 200 : 0;
+        private final int bursts = random.nextInt(3) == 0 ? 20 : 0;
+        private final boolean hasLaggards = isCalm || random.nextInt(3) == 0;
+
+        DirectLoad() {
+            world.network.latePercent = faultyPercent;
+        }
+
+        void step(int number) {
+            if (hasLaggards && number % 100 == 0) {
+                slowDisk = any();
+                slowRing = isCalm ? null : any();
+                world.network.behind = any();
+            }
+            if (happens(cuts)) cutAny();
+            if (happens(latePackets)) world.network.deliverLate();
+            SimulatedReplica node = any();
+            for (int i = random.nextInt(packets + 1); i > 0; i--) world.network.step(node, faultyPercent);
+            if (node.engine == null) return;
+            if (happens(30)) node.tellOthers();
+            if (happens(reads)) node.read(timeout());
+            if (happens(bursts)) for (int i = random.nextInt(8); i > 0; i--) node.submit(timeout());
+            if (isCalm && node != slowDisk && random.nextBoolean()) node.written();
+        }
+
+        private void cutAny() {
+            SimulatedReplica one = any();
+            SimulatedReplica other = any();
+            world.network.cut(one, other);
+            if (random.nextBoolean()) world.network.cut(other, one);
+        }
     }
 
     private boolean happens(int perMille) {
@@ -121,7 +192,7 @@ final class ReplicaSimulation {
                 if (node != slowDisk || happens(50)) node.written();
             }
             default -> {
-                if (node.delivered < node.ring.order.size()) world.deliver(node);
+                if (node.delivered < node.ring.order.size() && (node != slowRing || happens(200))) world.deliver(node);
             }
         }
     }
@@ -136,7 +207,8 @@ final class ReplicaSimulation {
             for (SimulatedReplica node : world.nodes) {
                 if (!node.isUp || node == silent) continue;
                 if (world.tie == Tie.DEVICE && random.nextInt(4) == 0) world.device.vote(node.ring);
-                world.finishMessages(node);
+                if (node == slowRing) world.finishAllButTheRing(node);
+                else world.finishMessages(node);
                 if (node != busyDisk) node.written();
                 world.token(node.ring);
             }
@@ -196,6 +268,13 @@ final class ReplicaSimulation {
             SimulatedReplica other = any();
             boolean canCatchUp = other.rules == Rules.NEWEST; // a real one asks for its vote when it is in step
             if (voters.remove(other.disk.replica()) == null && canCatchUp) voters.put(other.disk.replica(), other.id);
+            else world.unwanted.add(other.id);
+        }
+        if (node.direct() != null) {
+            if (voters.isEmpty() || node.direct().isChangingVoters()) return;
+            node.direct().propose(new LogEntry.Voters(voters));
+            node.step(new ReplicaInput.AllowDirect(true)); // any input lets it proceed
+            return;
         }
         Append change = new Append(new LogEntry.Voters(voters));
         ReplicaMessage message = new ReplicaMessage(node.engine.store(), node.agreement.view(), change);
@@ -205,11 +284,12 @@ final class ReplicaSimulation {
     // ---- the end
 
     /**
-     * Ends all faults and lets everybody run. Afterwards, if a majority of the voters has its disk, all calls must be
+     * Ends all faults but the cuts beside the ring, and lets everybody run. Afterwards, if a majority of the voters has its disk, all calls must be
      * answered, all replicas equal, and all of them voters again.
      */
     private void heal() {
         world.note("s", "heal");
+        world.network.behind = null;
         for (SimulatedReplica node : world.nodes) if (!node.isUp) restart(node);
         world.form(List.copyOf(world.nodes));
         for (SimulatedReplica node : world.nodes) {
@@ -232,6 +312,22 @@ final class ReplicaSimulation {
         }
         world.settle(25);
         for (SimulatedReplica node : world.nodes) check(node);
+        boolean isDirect = world.nodes.stream().allMatch(node -> node.allowsDirect);
+        if (world.fault != PlantedFault.NONE) return;
+        checkRest(isDirect);
+        if (!isDirect) return;
+        new DirectLiveness(world).check();
+        world.settle(8);
+        for (SimulatedReplica node : world.nodes) check(node);
+        checkRest(true);
+    }
+
+    private void checkRest(boolean isDirect) {
+        for (SimulatedReplica node : world.nodes) {
+            if ((node.direct() != null) != isDirect) throw new AssertionError(node + " takes the wrong path");
+            if (node.hasWork(true) || node.engine.deadlineNanos() != Long.MAX_VALUE)
+                throw new AssertionError(node + " does not come to rest");
+        }
     }
 
     /** Whether the disks of all voters are there, or sound ones of a majority, according to the newest one. */

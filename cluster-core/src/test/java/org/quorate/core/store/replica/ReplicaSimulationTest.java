@@ -2,6 +2,7 @@ package org.quorate.core.store.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,11 @@ class ReplicaSimulationTest {
         int survivals = 0;
         int forgotten = 0;
         int lowered = 0;
+        long directWrites = 0;
+        long directReads = 0;
+        long directVoterChanges = 0;
+        long marks = 0;
+        long pauses = 0;
         for (long seed = first; seed < first + runs; seed++) {
             ReplicaSimulation simulation = new ReplicaSimulation(seed, PlantedFault.NONE, runs == 1);
             ReplicaWorld world = simulation.world;
@@ -46,7 +52,19 @@ class ReplicaSimulationTest {
             survivals += world.survivals;
             forgotten += world.forgotten;
             lowered += world.lowered;
+            directWrites += world.directWrites;
+            directReads += world.directReads;
+            directVoterChanges += world.directVoterChanges;
+            marks += world.marks;
+            pauses += world.pauses;
         }
+        System.out.printf(
+                "in direct views: %d requests, %d reads, %d changes of the voters, %d marks, %d paused rings%n",
+                directWrites, directReads, directVoterChanges, marks, pauses);
+        if (runs > 1)
+            assertThat(List.of(directWrites, directReads, directVoterChanges, marks, pauses))
+                    .as("everything happens in direct views")
+                    .allMatch(count -> count > runs / 50);
         System.out.printf(
                 "seeds from %d: %d histories, %d requests acknowledged, %d reads, %d snapshots, %d epochs without a majority, %d disks that forgot, %d falls of the rules%n",
                 first, runs, acknowledged, reads, snapshots, survivals, forgotten, lowered);

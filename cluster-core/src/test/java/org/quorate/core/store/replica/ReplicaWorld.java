@@ -2,14 +2,17 @@ package org.quorate.core.store.replica;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.ReplicaInput.TieBreaker;
@@ -27,20 +30,36 @@ import org.quorate.core.store.replica.ReplicaInput.TieBreaker;
 final class ReplicaWorld {
     static final UUID STORE = new UUID(0, 1);
     static final long SECOND = 1_000_000_000L;
+    static final long HOP_NANOS = 1_000_000;
+    private static final int MAX_ROUNDS = 10_000;
 
     /**
      * A message on its way, or in the order of a ring.
      *
-     * @param message null for a change of the group
+     * @param message null for a change of the group, and for a message of the application
      * @param joins whether the change of the group adds the member
      * @param receivers the nodes that can put it together; null for all
+     * @param seen null unless it is a message of the application
      */
     record Sent(
             SimulatedReplica from,
             GroupMember member,
             ReplicaMessage message,
             boolean joins,
-            List<SimulatedReplica> receivers) {}
+            List<SimulatedReplica> receivers,
+            Seen seen) {
+        Sent(
+                SimulatedReplica from,
+                GroupMember member,
+                ReplicaMessage message,
+                boolean joins,
+                List<SimulatedReplica> receivers) {
+            this(from, member, message, joins, receivers, null);
+        }
+    }
+
+    /** What an application had seen of the store when it sent a message. */
+    record Seen(Truth store, long position) {}
 
     static final class Ring {
         final long sequence;
@@ -66,9 +85,13 @@ final class ReplicaWorld {
     final PlantedFault fault;
     final Tie tie;
     final ReplicaLimits limits;
+    final BooleanSupplier allowsDirect;
     final List<SimulatedReplica> nodes = new ArrayList<>();
     private final Map<UUID, Truth> truths = new HashMap<>();
     final SimulatedDevice device = new SimulatedDevice(this);
+    final DirectNetwork network = new DirectNetwork(this);
+    /** The nodes whose vote somebody has wanted to remove. */
+    final Set<NodeId> unwanted = new HashSet<>();
 
     private int lastMember;
     private long lastReplica;
@@ -79,6 +102,16 @@ final class ReplicaWorld {
     int acknowledged;
     int reads;
     int snapshots;
+    /** Of those, in direct views. */
+    int directWrites;
+
+    int directReads;
+    int directVoterChanges;
+    int marks;
+    /** How often the store has gone on while a node and the ring stood still. */
+    int pauses;
+    /** Packets beside the ring, and messages of replicas in it. */
+    long messages;
     /** How often a disk has forgotten entries that it had written. */
     int forgotten;
     /** How often the rules have fallen for a replica of the former release. */
@@ -100,6 +133,20 @@ final class ReplicaWorld {
             Tie tie,
             ReplicaLimits limits,
             PlantedFault fault) {
+        this(random, voters, learners, others, tie, limits, fault, () -> false);
+    }
+
+    /** The same; {@code allowsDirect} is asked for each replica that is opened. */
+    ReplicaWorld(
+            SplittableRandom random,
+            int voters,
+            int learners,
+            int others,
+            Tie tie,
+            ReplicaLimits limits,
+            PlantedFault fault,
+            BooleanSupplier allowsDirect) {
+        this.allowsDirect = allowsDirect;
         this.random = random;
         this.fault = fault;
         this.tie = tie;
@@ -166,9 +213,15 @@ final class ReplicaWorld {
         byte[] payload = event instanceof ReplicaInput.Message message
                 ? message.payload()
                 : event instanceof ReplicaEffect.Multicast sent ? sent.message() : null;
-        return payload == null
-                ? event.toString()
-                : ReplicaMessageCodec.decode(payload).orElseThrow().toString();
+        if (event instanceof ReplicaInput.Direct direct)
+            return "from " + direct.sender() + ": " + show(direct.payload());
+        if (event instanceof ReplicaEffect.Send send) return "to " + send.targets() + ": " + show(send.message());
+        if (event instanceof ReplicaEffect.Mark mark) return "mark: " + show(mark.message());
+        return payload == null ? event.toString() : show(payload);
+    }
+
+    private static String show(byte[] payload) {
+        return ReplicaMessageCodec.decode(payload).orElseThrow().toString();
     }
 
     void advance(long nanos) {
@@ -181,6 +234,15 @@ final class ReplicaWorld {
         while (!node.votes.isEmpty()) device.deliver(node);
         while (!node.outbox.isEmpty()) send(node);
         while (node.delivered < node.ring.order.size()) deliver(node);
+        network.take(node).forEach(network::deliver);
+        node.tick();
+    }
+
+    /** The same, but it receives only one message of the ring. */
+    void finishAllButTheRing(SimulatedReplica node) {
+        while (!node.outbox.isEmpty()) send(node);
+        if (node.delivered < node.ring.order.size()) deliver(node);
+        network.take(node).forEach(network::deliver);
         node.tick();
     }
 
@@ -192,11 +254,10 @@ final class ReplicaWorld {
                 up.forEach(device::connect);
                 device.vote(up.get(0).ring);
             }
-            for (boolean moves = true; moves; ) {
-                moves = false;
+            for (int round = 0; up.stream().anyMatch(node -> node.hasWork(true)); round++) {
+                if (round == MAX_ROUNDS) throw new AssertionError("the replicas send messages without end");
                 for (SimulatedReplica node : up) {
                     boolean canWrite = node.isWriting() && !node.isDiskStuck;
-                    moves |= canWrite || !node.outbox.isEmpty() || node.delivered < node.ring.order.size();
                     finishMessages(node);
                     if (canWrite) node.written();
                 }
@@ -204,6 +265,42 @@ final class ReplicaWorld {
             for (int visit = 0; visit < 3 * up.size(); visit++) for (SimulatedReplica node : up) token(node.ring);
             advance(SECOND / 4);
         }
+    }
+
+    /**
+     * Lets time pass in a direct view. Each message takes {@link #HOP_NANOS}, and disks take no time.
+     *
+     * @param paused stands still, and the ring with it; may be null
+     */
+    void run(long nanos, SimulatedReplica paused) {
+        List<SimulatedReplica> running =
+                nodes.stream().filter(node -> node != paused).toList();
+        long end = nowNanos + nanos;
+        while (true) {
+            long next = end + 1;
+            for (SimulatedReplica node : running) {
+                node.tick();
+                while (node.isWriting() && !node.isDiskStuck) {
+                    node.written();
+                    node.tick();
+                }
+                next = Math.min(next, node.engine.deadlineNanos());
+            }
+            if (running.stream().anyMatch(node -> node.hasWork(paused == null))) next = nowNanos + HOP_NANOS;
+            nowNanos = Math.min(next, end);
+            if (next > end) return;
+            hop(running, paused == null);
+        }
+    }
+
+    private void hop(List<SimulatedReplica> running, boolean hasRing) {
+        List<DirectNetwork.Packet> packets = new ArrayList<>();
+        for (SimulatedReplica node : running) {
+            packets.addAll(network.take(node));
+            while (hasRing && !node.outbox.isEmpty()) send(node);
+        }
+        packets.forEach(network::deliver);
+        for (SimulatedReplica node : running) while (hasRing && node.delivered < node.ring.order.size()) deliver(node);
     }
 
     // ---- rings
@@ -221,6 +318,10 @@ final class ReplicaWorld {
 
     private void accept(SimulatedReplica node, Sent sent) {
         if (sent.receivers() != null && !sent.receivers().contains(node)) return;
+        if (sent.seen() != null) {
+            node.checkApplied(sent.seen());
+            return;
+        }
         if (sent.message() != null) {
             if (node.isMember()) node.receive(sent.member(), sent.message());
             return;

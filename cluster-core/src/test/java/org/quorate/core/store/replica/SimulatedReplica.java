@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
@@ -20,6 +21,14 @@ import org.quorate.core.store.replica.Truth.Answer;
 
 /** A node of the simulation: its disk, its place in a ring, and its replica while the store is open. */
 final class SimulatedReplica implements TestMachine.Observer {
+    /** What a request of {@link #submit} adds to a direct message at most. */
+    static final int LARGEST_REQUEST_BYTES =
+            DirectMessageCodec.bytes(new LogEntry.Request(ReplicaWorld.STORE, 1, 0, NodeId.of(1), new byte[8 + 49]));
+    /** The same for any entry; that is a change to ten voters. */
+    private static final int LARGEST_ENTRY_BYTES = 12 + 5 + 10 * 20;
+    /** Of a direct message, without its entries. */
+    private static final int HEADER_BYTES = 64;
+
     /** A transaction that is not durable yet, with the data that belong to it. */
     private record Writing(LogChange change, TestMachine data) {}
 
@@ -72,6 +81,17 @@ final class SimulatedReplica implements TestMachine.Observer {
     /** Whether the order of the old ring has ended, and the next ring is not there. */
     boolean isBetweenRings;
 
+    // beside the ring
+    final List<DirectNetwork.Packet> inbox = new ArrayList<>();
+    DirectFaults faults = new DirectFaults(this);
+    /** Whether the open replica agrees to direct views. */
+    boolean allowsDirect;
+
+    /** The value that was acknowledged in this step; 0 if none was. */
+    private long lastDirectValue;
+
+    Consumer<ReplicaInput> onInput = input -> {};
+
     // the quorum device
     boolean isConnected;
     final Deque<ReplicaInput.DeviceVote> votes = new ArrayDeque<>();
@@ -121,6 +141,18 @@ final class SimulatedReplica implements TestMachine.Observer {
         return !writings.isEmpty();
     }
 
+    /** Returns null unless the view is direct. */
+    DirectPath direct() {
+        return engine == null || engine.session == null ? null : engine.session.direct;
+    }
+
+    /** Whether anything can happen here without time passing. */
+    boolean hasWork(boolean hasRing) {
+        if (hasRing && (!outbox.isEmpty() || !votes.isEmpty() || delivered < ring.order.size())) return true;
+        if (engine != null && engine.deadlineNanos() <= world.nowNanos) return true;
+        return !inbox.isEmpty() || (isWriting() && !isDiskStuck);
+    }
+
     int openCalls() {
         return calls.size();
     }
@@ -131,16 +163,19 @@ final class SimulatedReplica implements TestMachine.Observer {
     void open() {
         data = durableData.copy();
         ReplicaLimits all = world.limits;
-        ReplicaLimits own =
-                new ReplicaLimits(all.keptEntries(), all.keptBytes(), all.pieceBytes(), all.waitingBytes(), rules);
+        ReplicaLimits own = new ReplicaLimits(
+                all.keptEntries(), all.keptBytes(), all.pieceBytes(), all.waitingBytes(), rules, all.direct());
         engine = new ReplicaEngine(id, disk, data, own) {
             @Override
             Agreement newAgreement(ViewId view, List<GroupMember> members) {
                 agreement = world.fault.agreement(SimulatedReplica.this, view, members);
+                faults = new DirectFaults(SimulatedReplica.this);
                 return agreement;
             }
         };
         joinGroup();
+        allowsDirect = rules == Rules.NEWEST && world.allowsDirect.getAsBoolean();
+        if (allowsDirect) step(new ReplicaInput.AllowDirect(true));
         step(world.configuration(this));
         world.device.opened(this);
     }
@@ -148,6 +183,7 @@ final class SimulatedReplica implements TestMachine.Observer {
     /** Closes the store after the disk has finished. */
     void close() {
         while (isWriting()) written();
+        if (direct() != null) tellOthers();
         leaveGroup();
         stop();
     }
@@ -256,13 +292,32 @@ final class SimulatedReplica implements TestMachine.Observer {
     void step(ReplicaInput input) {
         world.note(id, "<- " + world.show(input));
         List<ReplicaEffect> effects = new ArrayList<>();
+        onInput.accept(input);
+        if (input instanceof ReplicaInput.Retire retire) world.unwanted.add(retire.node());
+        boolean wasDirect = direct() != null;
         engine.step(world.nowNanos, input, effects::add);
         effects.forEach(this::perform);
         world.fault.stepped(this);
+        if (!wasDirect && direct() != null) world.network.switched(this);
+        if (lastDirectValue > 0) checkOrder();
+        faults.stepped();
+        if (allowsDirect && engine.malformedMessages() > 0 && world.fault == PlantedFault.NONE)
+            throw new AssertionError("node " + id + " takes a message for malformed");
+        if (direct() != null && world.fault == PlantedFault.NONE) checkQueues(direct());
+    }
+
+    private void checkQueues(DirectPath direct) {
+        DirectLimits limits = world.limits.direct();
+        if (direct.backlogBytes() >= limits.backlogBytes() + LARGEST_ENTRY_BYTES)
+            throw new AssertionError("node " + id + " keeps " + direct.backlogBytes() + " bytes for the others");
+        long senders = direct.sequencer().equals(id) ? agreement.members().size() : 2;
+        if (direct.waitingBytes() > senders * (limits.windowBytes() + limits.messageBytes() + LARGEST_ENTRY_BYTES))
+            throw new AssertionError("at node " + id + ", " + direct.waitingBytes() + " bytes wait for a position");
     }
 
     void receive(GroupMember sender, ReplicaMessage message) {
-        step(new ReplicaInput.Message(sender, ReplicaMessageCodec.encode(world.fault.delivered(this, message))));
+        ReplicaMessage received = faults.delivered(world.fault.delivered(this, message));
+        step(new ReplicaInput.Message(sender, ReplicaMessageCodec.encode(received)));
     }
 
     /** A new view begins. */
@@ -273,23 +328,28 @@ final class SimulatedReplica implements TestMachine.Observer {
     }
 
     void tick() {
-        if (engine == null || engine.deadlineNanos() > world.nowNanos) return;
-        List<ReplicaEffect> effects = new ArrayList<>();
-        engine.tick(world.nowNanos, effects::add);
-        effects.forEach(this::perform);
-        if (engine != null && engine.deadlineNanos() <= world.nowNanos)
-            throw new AssertionError("node " + id + " does not finish its work at a deadline");
+        for (int ticks = 0; engine != null && engine.deadlineNanos() <= world.nowNanos; ticks++) {
+            if (ticks == (allowsDirect ? 3 : 1))
+                throw new AssertionError("node " + id + " does not finish its work at a deadline");
+            List<ReplicaEffect> effects = new ArrayList<>();
+            engine.tick(world.nowNanos, effects::add);
+            effects.forEach(this::perform);
+            faults.stepped();
+        }
     }
 
     void perform(ReplicaEffect effect) {
         world.note(id, "-> " + world.show(effect));
         if (effect instanceof ReplicaEffect.Multicast sent) multicast(sent.message());
+        else if (effect instanceof ReplicaEffect.Mark mark) mark(mark.message());
+        else if (effect instanceof ReplicaEffect.Send send) sendDirectly(send);
         else if (effect instanceof ReplicaEffect.Write write) begin(write.change());
         else if (effect instanceof ReplicaEffect.Barrier barrier) ask(barrier.ticket());
         else if (effect instanceof ReplicaEffect.UpToDate read) {
             Call call = calls.remove(read.ticket());
             if (call.store() == truth()) truth().read(engine.applied(), call.acknowledgedBefore());
             world.reads++;
+            if (direct() != null) world.directReads++;
         } else if (effect instanceof ReplicaEffect.Failed failed) onFailed(failed.ticket(), failed.failure());
         else if (effect instanceof ReplicaEffect.LeaveGroup) leaveGroup();
         else if (effect instanceof ReplicaEffect.JoinGroup) joinGroup();
@@ -373,6 +433,17 @@ final class SimulatedReplica implements TestMachine.Observer {
         if (value != TestMachine.value((LogEntry.Request) entry)) throw new AssertionError("wrong caller for " + entry);
         truth().answered(value, position, Answer.ACKNOWLEDGED);
         world.acknowledged++;
+        if (direct() == null) return;
+        world.directWrites++;
+        lastDirectValue = value;
+    }
+
+    /** Requests take effect in the order of their calls, or not at all. */
+    private void checkOrder() {
+        for (Call other : calls.values())
+            if (other.value() != 0 && other.value() < lastDirectValue && truth().answer(other.value()) == Answer.NONE)
+                throw new AssertionError("value " + other.value() + " was overtaken, and can never take effect");
+        lastDirectValue = 0;
     }
 
     @Override
@@ -383,11 +454,49 @@ final class SimulatedReplica implements TestMachine.Observer {
 
     // ---- the ring
 
-    private void multicast(byte[] payload) {
+    /** The application sends a message to a group of its own. */
+    void tellOthers() {
+        if (world.fault != PlantedFault.NO_MARK && engine.isMarkDue()) step(new ReplicaInput.Sending());
+        outbox.add(new Sent(this, member, null, false, null, new ReplicaWorld.Seen(truth(), engine.applied())));
+    }
+
+    /** The application receives such a message. */
+    void checkApplied(ReplicaWorld.Seen seen) {
+        if (isServing() && truth() == seen.store() && engine.applied() < seen.position())
+            throw new AssertionError("a message overtakes position " + seen.position() + " at node " + id);
+    }
+
+    private ReplicaMessage outgoing(byte[] payload) {
         ReplicaMessage message = ReplicaMessageCodec.decode(payload).orElseThrow();
-        ReplicaMessage sent = new ReplicaMessage(
-                message.store(), message.view(), world.fault.sent(this, message.body()), message.rules());
-        if (message.body() instanceof ReplicaMessage.Append append
+        return message.with(message.view(), faults.sent(world.fault.sent(this, message.body())));
+    }
+
+    private void sendDirectly(ReplicaEffect.Send send) {
+        if (send.message().length > HEADER_BYTES + world.limits.direct().entryBytes())
+            throw new AssertionError("node " + id + " sends " + send.message().length + " bytes beside the ring");
+        ReplicaMessage message = outgoing(send.message());
+        for (NodeId each : send.targets()) world.network.send(id, each, message);
+    }
+
+    /** A mark may overtake the replica's other messages, unless the ring has begun to send them. */
+    private void mark(byte[] payload) {
+        world.marks++;
+        world.messages++;
+        Deque<Sent> overtaken = new ArrayDeque<>();
+        while (outbox.size() > 1 && canBeOvertaken(outbox.getLast()) && world.random.nextBoolean())
+            overtaken.addFirst(outbox.removeLast());
+        outbox.add(new Sent(this, member, outgoing(payload), false, null));
+        outbox.addAll(overtaken);
+    }
+
+    private static boolean canBeOvertaken(Sent sent) {
+        return sent.message() != null && !(sent.message().body() instanceof DirectMessage.Ordered);
+    }
+
+    private void multicast(byte[] payload) {
+        ReplicaMessage sent = outgoing(payload);
+        world.messages++;
+        if (sent.body() instanceof ReplicaMessage.Append append
                 && append.entry() instanceof LogEntry.Request request
                 && Rules.isChange(request)
                 && Rules.of(request.number()) == Rules.FIRST) world.lowered++;
