@@ -21,6 +21,12 @@ public interface Programs {
     /** The process has ended; its group is not called any more. */
     void ended(int node);
 
+    /** The load on this node sends a message, or joins or leaves a group. No other event is equal to {@code event}. */
+    default void sends(int node, Object event) {}
+
+    /** The load on this node learns of such an event. */
+    default void receives(int node, Object event) {}
+
     /** All faults have ended, the cluster is one ring again, and the load has ended. */
     default void end() {}
 

@@ -55,6 +55,8 @@ final class SimulatedNode implements OneLinkHost {
         NONE
     }
 
+    private record Membership(GroupMember member, boolean begins) {}
+
     private final Simulation simulation;
     private final SimNetwork network;
     private final Scenario scenario;
@@ -246,6 +248,10 @@ final class SimulatedNode implements OneLinkHost {
         if (driver != null) driver.deliver(new WholeNode.Request(input));
     }
 
+    private void call(NodeInput input) {
+        if (driver != null) driver.deliver(new WholeNode.Call(input));
+    }
+
     /** The application joins a group that it is not in; its last end there must have been heard. */
     void join(String group) {
         if (driver == null || driver.isFrozen() || leaving || ending.containsKey(group) || groups.containsKey(group))
@@ -253,7 +259,8 @@ final class SimulatedNode implements OneLinkHost {
         trace("joins group " + group, life);
         groups.put(group, nextMember);
         observer.joins(id(), group, member(nextMember));
-        give(new NodeInput.JoinGroup(group, nextMember++));
+        programs.sends(id(), new Membership(member(nextMember), true));
+        call(new NodeInput.JoinGroup(group, nextMember++));
     }
 
     /** The application leaves a group that it is in. */
@@ -263,7 +270,8 @@ final class SimulatedNode implements OneLinkHost {
         if (number == null) return;
         ending.put(group, member(number));
         trace("leaves group " + group, life);
-        give(new NodeInput.LeaveGroup(group, number));
+        programs.sends(id(), new Membership(member(number), false));
+        call(new NodeInput.LeaveGroup(group, number));
     }
 
     /** The groups that the application wants to be in. */
@@ -320,7 +328,8 @@ final class SimulatedNode implements OneLinkHost {
         MessageId id = new MessageId(id(), life, nextNumber++);
         byte[] payload = id.toPayload(bytes);
         observer.sent(id(), group, id.number(), payload);
-        give(new NodeInput.Send(group, member, payload, id.number()));
+        programs.sends(id(), id);
+        call(new NodeInput.Send(group, member, payload, id.number()));
         return id.number();
     }
 
@@ -329,7 +338,7 @@ final class SimulatedNode implements OneLinkHost {
         if (driver == null || driver.isFrozen()) return;
         trace("leaves", life);
         leaving = true;
-        give(new NodeInput.Leave());
+        call(new NodeInput.Leave());
     }
 
     private void received(int from, int path, byte[] message, boolean wasDamaged) {
@@ -477,6 +486,8 @@ final class SimulatedNode implements OneLinkHost {
         GroupMember gone = ending.get(group);
         if (gone != null && change.left().contains(gone)) ending.remove(group);
         observer.groupChanged(id(), group, change);
+        for (GroupMember each : change.joined()) programs.receives(id(), new Membership(each, true));
+        for (GroupMember each : change.left()) programs.receives(id(), new Membership(each, false));
     }
 
     @Override
@@ -492,6 +503,9 @@ final class SimulatedNode implements OneLinkHost {
                         ? -delivered.payload().length
                         : ByteBuffer.wrap(delivered.payload()).getLong(8));
         observer.delivered(id(), delivered.group(), delivered.sender(), delivered.payload(), delivered.ticket());
+        ByteBuffer payload = ByteBuffer.wrap(delivered.payload());
+        if (payload.remaining() >= MessageId.LEAST_BYTES)
+            programs.receives(id(), new MessageId(payload.getInt(), payload.getInt(), payload.getLong()));
     }
 
     @Override

@@ -23,6 +23,9 @@ final class WholeNode implements Engine<WholeNode.Input, NodeEffect> {
     /** A request to the node. */
     record Request(NodeInput input) implements Input {}
 
+    /** A request of the application, which the store may have to get ahead of. */
+    record Call(NodeInput input) implements Input {}
+
     /** Code of a program on the loop. */
     private record Task(Runnable code) implements Input {}
 
@@ -58,7 +61,7 @@ final class WholeNode implements Engine<WholeNode.Input, NodeEffect> {
         });
     }
 
-    /** Sets what runs before each input of {@link #submit}. */
+    /** Sets what runs before each {@link Call}, and each input of {@link #submit}. */
     void beforeEachInput(Consumer<NodeInput> action) {
         beforeInput = action;
     }
@@ -88,6 +91,9 @@ final class WholeNode implements Engine<WholeNode.Input, NodeEffect> {
             if (wire != null) wire.received(nowNanos, datagram.from, datagram.path, datagram.bytes);
         } else if (input instanceof Request request) {
             give(request.input, effects);
+        } else if (input instanceof Call call) {
+            beforeInput.accept(call.input);
+            give(call.input, effects);
         } else if (input instanceof Task task) {
             task.code.run();
         }

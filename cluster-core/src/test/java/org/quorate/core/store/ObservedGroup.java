@@ -9,7 +9,7 @@ import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.store.SimulatedStores.Sabotage;
 import org.quorate.spi.EventLoop;
 
-/** Counts what a replica sends, and can let it read without waiting for the ring. */
+/** Counts what a replica sends, mishandles its direct messages, and carries out sabotage. */
 record ObservedGroup(ReplicaGroup group, SimulatedStores all) implements ReplicaGroup {
     @Override
     public GroupMember open(Listener listener) {
@@ -30,13 +30,22 @@ record ObservedGroup(ReplicaGroup group, SimulatedStores all) implements Replica
     @Override
     public void sendFirst(byte[] payload) {
         all.sent();
-        group.sendFirst(payload);
+        if (all.sabotage == Sabotage.LATE_MARKS) group.loop().execute(() -> group.sendFirst(payload));
+        else group.sendFirst(payload);
     }
 
     @Override
     public void sendDirectly(List<NodeId> targets, byte[] payload) {
         all.sent();
-        group.sendDirectly(targets, payload);
+        if (!all.isDirectFaultDue()) {
+            group.sendDirectly(targets, payload);
+            return;
+        }
+        for (NodeId each : targets)
+            for (long delayNanos : all.directCopies())
+                group.loop()
+                        .newAlarm(() -> group.sendDirectly(List.of(each), payload))
+                        .setAt(group.loop().nowNanos() + delayNanos);
     }
 
     @Override

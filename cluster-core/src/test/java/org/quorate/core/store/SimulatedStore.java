@@ -106,6 +106,10 @@ final class SimulatedStore {
         if (life != null) life.client.checkEphemeral(life.data.tree(), id);
     }
 
+    boolean isServing() {
+        return life != null && life.engine.isServing();
+    }
+
     long applied() {
         return life == null ? 0 : life.engine.applied();
     }
@@ -144,7 +148,7 @@ final class SimulatedStore {
             data = new ReplicatedTree(tree, true, history, watches, requests, leases);
             engine = SmallReplica.create(id, state, new CheckedTree(data, all.truth), all.keptEntries);
             driver = new ReplicaDriver(new ObservedGroup(group, all), engine, leases, this);
-            driver.accept(new ReplicaInput.AllowDirect(true));
+            driver.accept(new ReplicaInput.AllowDirect(all.allowsDirect()));
             driver.accept(all.configuration(id));
             if (all.holders != null) return;
             watches.add("", OptionalLong.empty(), change -> all.truth.observe(() -> client.follow(change)));
@@ -231,6 +235,12 @@ final class SimulatedStore {
 
         @Override
         public void readOnly(String problem) {}
+
+        /** A mark is due only after a commit that has not passed the ring. */
+        @Override
+        public void stepped() {
+            all.hadDirectCommits |= engine.isMarkDue() && all.isFaulty();
+        }
 
         @Override
         public void postAlways(Runnable task) {

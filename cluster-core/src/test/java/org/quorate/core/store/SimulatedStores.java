@@ -1,6 +1,7 @@
 package org.quorate.core.store;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,8 @@ import org.quorate.sim.Simulation;
 
 /**
  * The replicated store on all nodes of a simulated cluster, with disks that are slow, hang, or are replaced while their
- * node is off. In a quarter of the runs there is no store at first.
+ * node is off. In a quarter of the runs there is no store at first. In another quarter, half of the processes keep
+ * the store on the ring. Direct messages are lost, repeated and delayed, beyond what the network does.
  */
 public final class SimulatedStores implements Programs {
     /** Applications that use locks, in place of those that use the tree. */
@@ -57,7 +59,9 @@ public final class SimulatedStores implements Programs {
         /** Disks lose everything in a crash. */
         LYING_DISK,
         /** Reads do not wait for the ring. */
-        READS_AT_ONCE
+        READS_AT_ONCE,
+        /** A mark does not get ahead of the message that it is for. */
+        LATE_MARKS
     }
 
     private static final long MILLIS = 1_000_000;
@@ -80,6 +84,14 @@ public final class SimulatedStores implements Programs {
     private final boolean isTwoNode;
     private final SortedSet<NodeId> founders = new TreeSet<>();
     private final SortedMap<Integer, SimulatedStore> stores = new TreeMap<>();
+    private final RandomGenerator direct;
+    private final boolean isMixed;
+    private final int directFaultPercent;
+    /** The position that a node had applied when its load caused an event. */
+    private final Map<Object, Long> seen = new HashMap<>();
+
+    boolean hadDirectCommits;
+
     private int replaceableDisks;
     private int replacedDisks;
     private int writes;
@@ -90,6 +102,9 @@ public final class SimulatedStores implements Programs {
         this.sabotage = sabotage;
         this.simulation = simulation;
         this.random = simulation.random("stores");
+        direct = simulation.random("direct messages");
+        isMixed = direct.nextInt(4) == 0;
+        directFaultPercent = new int[] {0, 2, 10, 40}[direct.nextInt(4)];
         simulation.invariant("the store", () -> truth.verify());
         ClusterConfig config = configs.get(configs.firstKey());
         isTwoNode = config.quorumOptions().containsKey("two_node");
@@ -154,6 +169,43 @@ public final class SimulatedStores implements Programs {
                 ? TieBreaker.DEVICE
                 : node.value() == stores.firstKey() ? TieBreaker.THIS_NODE : TieBreaker.OTHER_NODE;
         return new ReplicaInput.Configured(founders, newId(), tieBreaker);
+    }
+
+    /** Whether the next process agrees to direct views. */
+    boolean allowsDirect() {
+        return isHealthy || !isMixed || direct.nextBoolean();
+    }
+
+    boolean isFaulty() {
+        return !isHealthy;
+    }
+
+    boolean isDirectFaultDue() {
+        return isFaulty() && direct.nextInt(100) < directFaultPercent;
+    }
+
+    /** Returns the delay of each copy of a direct message; there may be none. */
+    long[] directCopies() {
+        return direct.longs(direct.nextInt(3), 0, direct.nextInt(8) == 0 ? LONGEST_HANG_NANOS : 5 * MILLIS)
+                .toArray();
+    }
+
+    /** Whether entries were committed beside the ring before the faults ended. */
+    public boolean hadDirectCommits() {
+        return hadDirectCommits;
+    }
+
+    @Override
+    public void sends(int node, Object event) {
+        seen.put(event, store(node).applied());
+    }
+
+    @Override
+    public void receives(int node, Object event) {
+        long position = seen.getOrDefault(event, 0L);
+        SimulatedStore store = store(node);
+        if (store.isServing() && store.applied() < position)
+            throw new AssertionError(event + " overtakes position " + position + " of the store at " + store);
     }
 
     /** Returns how long the next transaction takes. */

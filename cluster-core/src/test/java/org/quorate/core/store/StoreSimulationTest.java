@@ -28,28 +28,24 @@ class StoreSimulationTest {
         int seeds = Integer.getInteger("sim.seeds", SEEDS);
         System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
         List<SimulationFailure> failures = new ArrayList<>();
+        int direct = 0;
         for (long seed = first; seed < first + seeds; seed++) {
             try {
-                run(seed, Sabotage.NONE);
+                if (run(seed, Sabotage.NONE).hadDirectCommits()) direct++;
             } catch (SimulationFailure failure) {
                 failures.add(failure);
                 System.out.println("seed " + seed + ": " + failure.why());
             }
         }
         if (!failures.isEmpty()) throw failures.get(0);
+        System.out.println(direct + " seeds with direct commits");
+        if (seeds >= SEEDS) assertThat(direct).as("seeds with direct commits").isGreaterThan(seeds / 2);
     }
 
     @Test
     void anIdleStoreUsesNeitherDiskNorRing() {
         Options quiet = Options.ALL.withNodes(3, 1).withFaults(Set.of());
-        List<SimulatedStores> made = new ArrayList<>();
-        new ClusterSimulation(1, quiet)
-                .with((simulation, configs) -> {
-                    made.add(new SimulatedStores(simulation, configs, Sabotage.NONE));
-                    return made.get(0);
-                })
-                .run();
-        SimulatedStores stores = made.get(0);
+        SimulatedStores stores = run(1, quiet, Sabotage.NONE);
         stores.simulation.runFor(2_000_000_000L); // the last changes are written to the tree
         int before = stores.activity();
         stores.simulation.runFor(60_000_000_000L);
@@ -73,9 +69,18 @@ class StoreSimulationTest {
         assertThat(found).isNotEmpty();
     }
 
-    private static void run(long seed, Sabotage sabotage) {
-        new ClusterSimulation(seed, Options.ALL)
-                .with((simulation, configs) -> new SimulatedStores(simulation, configs, sabotage))
+    private static SimulatedStores run(long seed, Sabotage sabotage) {
+        return run(seed, Options.ALL, sabotage);
+    }
+
+    private static SimulatedStores run(long seed, Options options, Sabotage sabotage) {
+        List<SimulatedStores> made = new ArrayList<>();
+        new ClusterSimulation(seed, options)
+                .with((simulation, configs) -> {
+                    made.add(new SimulatedStores(simulation, configs, sabotage));
+                    return made.get(0);
+                })
                 .run();
+        return made.get(0);
     }
 }

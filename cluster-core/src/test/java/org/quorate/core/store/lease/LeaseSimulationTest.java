@@ -24,19 +24,23 @@ class LeaseSimulationTest {
         List<Long> failed = new ArrayList<>();
         long grants = 0;
         long expired = 0;
+        int direct = 0;
         for (long seed = first; seed < first + seeds; seed++) {
             try {
                 LeaseWorld world = new LeaseSimulation(seed, PlantedFault.NONE).run();
                 grants += world.grants.size();
                 expired += world.expired;
+                if (world.stores.hadDirectCommits()) direct++;
             } catch (SimulationFailure failure) {
                 if (seeds == 1) throw failure;
                 System.out.println("seed " + seed + ": " + failure.why());
                 failed.add(seed);
             }
         }
-        System.out.println(grants + " grants, " + expired + " expired leases");
+        System.out.println(
+                grants + " grants, " + expired + " expired leases, " + direct + " seeds with direct commits");
         assertThat(failed).isEmpty();
+        if (seeds >= 20) assertThat(direct).as("seeds with direct commits").isGreaterThan(seeds / 2);
     }
 
     @Test
