@@ -96,7 +96,7 @@ class HostileReplicaTest {
         world.settle(1);
 
         for (int i = 0; i < inputs.size(); i++) {
-            long nowNanos = i * 5 * ReplicaWorld.HOP_NANOS;
+            long nowNanos = i * 5L * ReplicaWorld.HOP_NANOS;
             engine.step(nowNanos, inputs.get(i), effect -> {});
             if (i >= harmless && random.nextInt(3) == 0) {
                 ReplicaInput any = inputs.get(harmless + random.nextInt(inputs.size() - harmless));
