@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -37,7 +38,7 @@ enum AllCodecs {
     }
 
     /** A {@link DirectPacket} that is compared by its content. */
-    private record Direct(int nodeId, ByteBuffer message) {}
+    private record Direct(int nodeId, String hex) {}
 
     Outcome decode(byte[] octets, boolean littleEndian) {
         ByteBuffer in = ByteBuffer.wrap(octets);
@@ -58,7 +59,8 @@ enum AllCodecs {
             case CPG -> outcome(CpgMessage.decode(in, littleEndian));
             case DIRECT ->
                 DirectPacket.decode(octets)
-                        .map(packet -> new Outcome(new Direct(packet.nodeId(), ByteBuffer.wrap(packet.message())), ""))
+                        .map(packet -> new Outcome(
+                                new Direct(packet.nodeId(), HexFormat.of().formatHex(packet.message())), ""))
                         .orElse(new Outcome(null, "another kind of packet"));
         };
     }
@@ -76,7 +78,8 @@ enum AllCodecs {
         if (message instanceof ConfigVersionMessage version) return version.encode();
         if (message instanceof CfgMessage cfg) return cfg.encode();
         if (message instanceof CpgMessage cpg) return cpg.encode();
-        if (message instanceof Direct direct) return new DirectPacket(direct.nodeId, direct.message.array()).encode();
+        if (message instanceof Direct direct)
+            return new DirectPacket(direct.nodeId, HexFormat.of().parseHex(direct.hex)).encode();
         if (message instanceof GroupHeader groups)
             return GroupHeader.prefix(groups.names().get(0));
         throw new AssertionError(message);
@@ -111,7 +114,7 @@ enum AllCodecs {
                     default -> new CfgMessage.CryptoPhase(random.nextInt());
                 };
             case CPG -> randomCpg(random);
-            case DIRECT -> new Direct(random.nextInt(), ByteBuffer.wrap(octets(random, 1, 100)));
+            case DIRECT -> new Direct(random.nextInt(), HexFormat.of().formatHex(octets(random, 1, 100)));
         };
     }
 
