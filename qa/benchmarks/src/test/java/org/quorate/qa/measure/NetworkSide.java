@@ -57,6 +57,7 @@ final class NetworkSide implements AutoCloseable {
         this.product = product;
         this.options = options;
         cluster = CorosyncCluster.start(ClusterLayout.of(hosts).withLinks(1).withDaemons());
+        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close)); // deletes the replicas after Ctrl-C
     }
 
     /** Starts the nodes and waits until all are ready. */
