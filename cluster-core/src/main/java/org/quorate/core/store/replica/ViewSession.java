@@ -48,8 +48,10 @@ final class ViewSession {
     private long lastOrdered;
     /** How far the disk has the log of the epoch; 0 if it does not have the epoch. */
     private long written;
-    /** The position of the checkpoint when this replica last reported that. */
-    private long reportedCheckpoint;
+    /** The position of the last checkpoint that was written in this view. */
+    private long lastCheckpoint;
+
+    private int unreportedCheckpoints;
 
     private boolean hasAnnounced;
     private boolean hasReported;
@@ -355,13 +357,26 @@ final class ViewSession {
     void written(LogChange change, Effects<ReplicaEffect> out) {
         if (!problem.isEmpty() || !change.epoch().equals(agreement.view())) return;
         // in a direct view, a report with each checkpoint is enough to compare the data and to remember the disks
-        boolean isReportDue =
-                direct == null || written == 0 || change.checkpoint().position() != reportedCheckpoint;
+        boolean isReportDue = direct == null || written == 0 || isCheckpointReported(change);
         written = change.length();
         if (direct != null) direct.written(written, out);
         if (!isReportDue) return;
-        reportedCheckpoint = change.checkpoint().position();
+        lastCheckpoint = change.checkpoint().position();
+        unreportedCheckpoints = 0;
         report(change.epoch(), change.length(), out);
+    }
+
+    /**
+     * Counts a new checkpoint, and returns whether to report it. Each report goes to all, so while changes continue, a
+     * large view of N members reports only every Nth.
+     */
+    private boolean isCheckpointReported(LogChange change) {
+        if (change.checkpoint().position() == lastCheckpoint) return false;
+        lastCheckpoint = change.checkpoint().position();
+        int members = agreement.members().size();
+        return members <= replica.limits.direct().ackingMembers()
+                || lastCheckpoint == change.length()
+                || ++unreportedCheckpoints >= members;
     }
 
     boolean isMarkDue() {
