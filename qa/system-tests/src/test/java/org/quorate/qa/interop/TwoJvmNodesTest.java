@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.quorate.agent.socket.AdminClient;
+import org.quorate.interop.Await;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.QuorumToolStatus;
 import org.quorate.interop.RequiresCorosync;
@@ -82,5 +84,27 @@ class TwoJvmNodesTest {
         assertThat(ring.agreement(MixedRing.SOON, 3).quorate()).isFalse();
         cluster.heal(3);
         ring.together();
+    }
+
+    @Test
+    @Order(6)
+    void aTokenThatTheDaemonDoesNotPassOnIsNotRepeatedEarly() {
+        ring.together();
+        long early = first.counter("ring.early-repeats") + second.counter("ring.early-repeats");
+        long late = second.counter("ring.token-retransmits");
+        AdminClient member = second.inGroup("idle");
+        ring.process(3).signal("STOP");
+        try {
+            member.close(); // leaving the group needs the token
+            Await.until(
+                    MixedRing.SOON,
+                    "the retransmit timer repeats the token",
+                    () -> "",
+                    () -> second.counter("ring.token-retransmits") > late);
+            assertThat(first.counter("ring.early-repeats") + second.counter("ring.early-repeats"))
+                    .isEqualTo(early);
+        } finally {
+            ring.process(3).signal("CONT");
+        }
     }
 }
