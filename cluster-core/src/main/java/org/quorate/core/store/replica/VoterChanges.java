@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
 import org.quorate.core.store.replica.ReplicaEffect.Retired;
 import org.quorate.engine.Effects;
@@ -24,8 +25,8 @@ final class VoterChanges {
     private final SortedSet<NodeId> retiring = new TreeSet<>();
     /** Whether this replica does not ask to become a voter until it is restarted. */
     private boolean isRetired;
-    /** Whether the change under way leaves this replica out only because its sender did not know it. */
-    private boolean isOverlooked;
+    /** The last change that the ring has ordered, if its sender did not know this replica and so may have left it out. */
+    private LogEntry.@Nullable Voters overlooking;
     /** The last nodes that were to be removed, the oldest first. */
     private final Set<NodeId> retired = new LinkedHashSet<>();
     /** Those of them that the change under way brings back, because its sender did not know of their removal. */
@@ -50,7 +51,7 @@ final class VoterChanges {
      * @param known the voters in the last report of its sender
      */
     void ordered(NodeId sender, Set<UUID> known, SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
-        isOverlooked = !known.contains(replica);
+        overlooking = known.contains(replica) ? null : change;
         revived.clear();
         change.voters().forEach((each, owner) -> {
             if (before.containsKey(each)) return;
@@ -61,15 +62,17 @@ final class VoterChanges {
 
     /** The sequencer has ordered a change. It was based on the last one, so it undoes nothing. */
     void sequenced(SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
-        isOverlooked = false;
-        revived.clear();
         change.voters().forEach((each, owner) -> {
-            if (!before.containsKey(each)) retired.remove(owner);
+            if (before.containsKey(each)) return;
+            retired.remove(owner);
+            revived.remove(owner);
         });
     }
 
     /** A change of the voters is committed. What it has undone by mistake is asked for again. */
     void applied(SortedMap<UUID, NodeId> before, LogEntry.Voters change) {
+        boolean isOverlooked = change.equals(overlooking);
+        if (isOverlooked) overlooking = null;
         isRetired |= before.containsKey(replica) && !change.voters().containsKey(replica) && !isOverlooked;
         retiring.addAll(revived);
         revived.clear();
