@@ -12,6 +12,7 @@ final class Repeats {
     /** Added to each wait, for the delays of the scheduler. */
     private static final long SLACK_NANOS = 1_000_000;
 
+    private static final long MAX_UNSURE_NANOS = 50_000_000;
     private static final long MAX_NANOS = 1_000_000_000;
     /** So many repetitions in a row suggest that the path is cut. The ring may still reach the node. */
     private static final int UNTIL_RING = 4;
@@ -50,10 +51,12 @@ final class Repeats {
      */
     void progress(long nowNanos, long reached, boolean isDirect, boolean isOpen) {
         if (timedNanos != NEVER && reached >= timedGoal) {
-            if (isDirect) measure(nowNanos - timedNanos);
+            long nanos = nowNanos - timedNanos;
+            // the question may have needed the ring, and then each answer would lengthen the next wait
+            if (isDirect) measure(needsRing ? Math.min(nanos, Math.max(usualNanos, MAX_UNSURE_NANOS)) : nanos);
             timedNanos = NEVER;
         }
-        if (isDirect) needsRing = false;
+        if (isDirect && count == 0) needsRing = false;
         count = 0;
         if (isOpen) arm(nowNanos);
         else stop();

@@ -38,14 +38,32 @@ class RepeatsTest {
     }
 
     @Test
-    void takesTheRingFromTheFourthRepetitionUntilADirectAnswerArrives() {
+    void takesTheRingFromTheFourthRepetitionUntilADirectAnswerNeedsNone() {
         repeats.expect(0, 1);
         assertThat(List.of(repeats.repeat(0), repeats.repeat(0), repeats.repeat(0), repeats.repeat(0)))
                 .containsExactly(false, false, false, true);
         repeats.progress(0, 1, false, true);
         assertThat(repeats.repeat(0)).isTrue();
         repeats.progress(0, 2, true, true);
+        assertThat(repeats.repeat(0)).isTrue();
+
+        repeats.progress(0, 3, true, true);
+        repeats.progress(0, 4, true, true);
         assertThat(repeats.repeat(0)).isFalse();
+    }
+
+    @Test
+    void directAnswersToQuestionsThroughTheRingDoNotLengthenTheWaitWithoutEnd() {
+        answerAfter(2 * MILLI);
+        long now = 0;
+        for (int goal = 2; goal < 100; goal++) {
+            repeats.expect(now, goal);
+            do now = repeats.deadlineNanos();
+            while (!repeats.repeat(now));
+            repeats.progress(now, goal, true, false);
+        }
+
+        assertThat(repeats.usualNanos()).isLessThanOrEqualTo(50 * MILLI);
     }
 
     @Test
