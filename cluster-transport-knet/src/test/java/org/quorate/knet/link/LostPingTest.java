@@ -2,18 +2,24 @@ package org.quorate.knet.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.LinkMode;
 import org.quorate.NodeId;
+import org.quorate.knet.wire.Decoded;
+import org.quorate.knet.wire.FrameDecoder;
+import org.quorate.knet.wire.KnetFrame.PingFrame;
 import org.quorate.spi.TransportSettings.Peer;
 import org.quorate.spi.TransportSettings.PeerLink;
 
 /** With Corosync's default timers, the timeout of a link expires before the ping after a lost one is answered. */
 class LostPingTest {
     private final EngineLab lab = new EngineLab();
+    private final List<EngineLab.Flight> lost = new ArrayList<>();
 
     @Test
     void theOnlyLinkStaysUp() {
@@ -43,17 +49,20 @@ class LostPingTest {
         assertThat(one.events()).anyMatch(event -> event.startsWith("link 2/0 down"));
     }
 
-    /** The pings leave at each whole second. */
     private void loseOnePingOfLinkZero() {
-        lab.lost = flight -> flight.from() == 1 && flight.link() == 0;
-        lab.run(150);
-        lab.lost = flight -> false;
-        lab.run(3000);
+        lab.lost = flight -> lost.isEmpty()
+                && flight.from() == 1
+                && flight.link() == 0
+                && FrameDecoder.decode(ByteBuffer.wrap(flight.bytes())) instanceof Decoded.Ok ok
+                && ok.frame() instanceof PingFrame
+                && lost.add(flight);
+        lab.run(4000);
+        assertThat(lost).hasSize(1);
     }
 
     private EngineLab.Node startWithLinks(int count) {
         List<EngineLab.Node> nodes = List.of(start(1, count), start(2, count));
-        lab.run(14_900);
+        lab.run(15_000);
         List<String> unused = nodes.get(0).taken();
         return nodes.get(0);
     }
