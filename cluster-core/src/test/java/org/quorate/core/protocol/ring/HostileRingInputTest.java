@@ -64,6 +64,8 @@ class HostileRingInputTest {
             receive(new MergeDetect(from, 0, from, new RingId(from, 4)));
         }
         receive(new Join(700, 0, 700, List.of(700), List.of(), 4));
+        now += 250_000_000; // the pause between the joins of so many candidates
+        engine.tick(now, this::perform);
         assertThat(engine.phase()).isEqualTo(RingPhase.GATHER);
         assertThat(last(Join.class).procs()).hasSize(384);
         assertThat(engine.counters()).containsEntry("drop.ring.too-many-nodes", 600L - 385 + 1);
@@ -295,6 +297,8 @@ class HostileRingInputTest {
         } else if (send.route() == Route.ALL) {
             sent.add(decoded(send.packet()));
             loopback.add(decoded(send.packet()));
+        } else if (send.route() == Route.OTHERS_AGAIN) {
+            sent.add(decoded(send.packet()));
         }
     }
 
