@@ -46,10 +46,10 @@ class OrdersTest {
                 second.awaitOutput("Quorate: 2 of 2 votes");
                 first.awaitOutput("app-2 (2) {version=1.0}");
 
+                second.type("1 pear"); // first, because only its order shows that it has joined the group
+                first.awaitOutput("node 2 ordered 1 pear");
                 first.type("3 plums");
                 second.awaitOutput("node 1 ordered 3 plums");
-                second.type("1 pear");
-                first.awaitOutput("node 2 ordered 1 pear");
             }
             second.awaitOutput("Not quorate: 1 of 2 votes");
             second.type("2 figs");
