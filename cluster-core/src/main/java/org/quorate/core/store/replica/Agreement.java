@@ -36,6 +36,8 @@ class Agreement {
     /** The replicas whose first report allows a direct view. */
     private final Set<UUID> allowDirect = new HashSet<>();
 
+    private final Set<UUID> newerRules = new HashSet<>();
+
     private @Nullable Report source;
     private Electorate electorate = Electorate.of(Electorate.NOBODY);
     /** Of the epoch's log; never falls. */
@@ -132,7 +134,33 @@ class Agreement {
         }
         SortedMap<UUID, NodeId> survivors = new TreeMap<>(wanted.voters());
         survivors.keySet().retainAll(reports.keySet());
+        // all members must come to the same result, and a release with the first rules stops here
+        return newerRules.size() < members.size() ? survivors : withoutRivals(survivors, wanted);
+    }
+
+    /**
+     * A present voter may never write the epoch, and then form a plain majority with the absent ones. So each majority
+     * of the survivors must have half of the voters, also of the former ones. Absent voters stay as far as that needs.
+     */
+    private static SortedMap<UUID, NodeId> withoutRivals(SortedMap<UUID, NodeId> present, Electorate wanted) {
+        SortedMap<UUID, NodeId> survivors = new TreeMap<>(present);
+        int size = present.size() <= 2 ? present.size() : 2 * present.size() - 1;
+        wanted.voters().forEach((replica, node) -> {
+            if (survivors.size() < size) survivors.put(replica, node);
+        });
+        for (SortedMap<UUID, NodeId> voters : List.of(wanted.voters(), wanted.former())) {
+            long strangers = survivors.keySet().stream()
+                    .filter(each -> !voters.containsKey(each))
+                    .count();
+            if (!voters.isEmpty() && 2 * (survivors.size() / 2 + 1 - strangers) < voters.size())
+                return Electorate.NOBODY;
+        }
         return survivors;
+    }
+
+    /** A replica has reported, and knows the {@link Rules} up to this version. */
+    void knows(UUID replica, int rules) {
+        if (rules > Rules.FIRST) newerRules.add(replica);
     }
 
     /**

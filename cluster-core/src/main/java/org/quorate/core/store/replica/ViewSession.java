@@ -202,6 +202,7 @@ final class ViewSession {
             return;
         }
         if (isNew) source.knows(report.replica(), message.rules());
+        if (isNew) agreement.knows(report.replica(), message.rules());
         if (isNew && message.allowsDirect()) agreement.allowDirect(report.replica());
         LogEnd before = replica.recall.add(report);
         if (before != null)
