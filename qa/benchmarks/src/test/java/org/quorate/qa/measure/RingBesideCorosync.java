@@ -1,5 +1,6 @@
 package org.quorate.qa.measure;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -235,6 +236,12 @@ public final class RingBesideCorosync {
         return Map.of("perSecond", real(first, "messagesPerSecond"), "cpuMicros", cpu / 1e3 / real(first, "messages"));
     }
 
+    /** A checkout without the module of the command line has the program among its examples. */
+    private static String groupNode(String side) {
+        boolean hasModule = !side.startsWith("/") || Files.isDirectory(Path.of(side, "extensions/cluster-cli"));
+        return hasModule ? GroupNode.class.getName() : "org.quorate.examples.bench.GroupNode";
+    }
+
     private List<String> node(String side, CorosyncCluster cluster, int host, Cell cell, String sizes) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -252,7 +259,7 @@ public final class RingBesideCorosync {
                     List.of("-Xmx1g", "-Djava.net.preferIPv4Stack=true", JGroupsNode.class.getName(), side, hosts));
         } else if (side.equals("quorate") || side.equals("tuned") || side.startsWith("/")) {
             Path data = cluster.hostFolder(host).resolve("data");
-            command.addAll(List.of("-Xmx256m", GroupNode.class.getName(), "" + cluster.configFile(host), "" + data));
+            command.addAll(List.of("-Xmx256m", groupNode(side), "" + cluster.configFile(host), "" + data));
         } else {
             throw new IllegalArgumentException(
                     "unknown side " + side + "; use corosync, quorate, tuned or jgroups-tcp");
