@@ -11,8 +11,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Publishes availability events, so that the application is ready and alive only if it says so itself and its node is,
- * too. They come from a thread of their own, because their listeners may wait for the node.
+ * Publishes availability events, so that the application is ready and alive only if both its own state and its node
+ * allow that. They come from a thread of their own, because their listeners may wait for the node.
  */
 final class NodeAvailability implements AutoCloseable {
     private final NodeHealth health;

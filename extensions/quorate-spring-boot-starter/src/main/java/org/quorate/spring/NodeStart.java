@@ -53,7 +53,7 @@ final class NodeStart {
         }
     }
 
-    /** Waits without a timeout: only then does Spring interrupt the start when the JVM is told to end. */
+    /** Waits without a timeout: only then does Spring's shutdown hook interrupt the start. */
     private static ClusterManager await(CompletableFuture<ClusterManager> start) throws InterruptedException {
         try {
             return start.get();

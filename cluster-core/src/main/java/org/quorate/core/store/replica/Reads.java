@@ -24,7 +24,7 @@ final class Reads {
     /** Those whose barrier was reached in this view. */
     private final Set<Caller> ready = new LinkedHashSet<>();
 
-    /** Those of a direct view for whom no query was sent yet. */
+    /** The callers of a direct view that no query covers yet. */
     private final Set<Caller> unasked = new LinkedHashSet<>();
 
     private boolean isDirect;

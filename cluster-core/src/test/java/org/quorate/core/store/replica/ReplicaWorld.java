@@ -90,7 +90,7 @@ final class ReplicaWorld {
     private final Map<UUID, Truth> truths = new HashMap<>();
     final SimulatedDevice device = new SimulatedDevice(this);
     final DirectNetwork network = new DirectNetwork(this);
-    /** The nodes whose vote somebody has wanted to remove. */
+    /** The nodes whose removal from the voters was requested. */
     final Set<NodeId> unwanted = new HashSet<>();
 
     private int lastMember;
