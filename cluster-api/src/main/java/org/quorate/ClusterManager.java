@@ -155,6 +155,11 @@ public interface ClusterManager extends AutoCloseable {
      */
     ClusterStore store();
 
+    /** Returns the byte streams to and from other members. They use no port and no thread before their first use. */
+    default Streams streams() {
+        throw new UnsupportedOperationException("streams");
+    }
+
     /** Returns the locks of the cluster. */
     LockService locks();
 
@@ -345,6 +350,11 @@ public interface ClusterManager extends AutoCloseable {
          */
         default Builder storeOnRing() {
             throw new UnsupportedOperationException("storeOnRing");
+        }
+
+        /** Sets the network, port and rate of {@link ClusterManager#streams}. Default: {@link StreamOptions#DEFAULT}. */
+        default Builder streams(StreamOptions options) {
+            throw new UnsupportedOperationException("streams");
         }
 
         /** Tells {@code action} what the start is waiting for, on the thread of the start. It must not block. */
