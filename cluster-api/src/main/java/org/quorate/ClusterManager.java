@@ -2,6 +2,7 @@ package org.quorate;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -189,6 +190,21 @@ public interface ClusterManager extends AutoCloseable {
     ServiceAdmin services();
 
     /**
+     * Withdraws this node's offers, and moves each service that runs here to the node that the cluster would choose. A
+     * {@link MovableTask} takes its state along; if that fails, the other nodes are tried. A service that has not moved
+     * after {@code timeout} stops as after {@link SingletonService#close}. {@link ServiceAdmin#status} shows the progress.
+     *
+     * <p>Completes when the services run elsewhere, or else after the timeout and their stop time. The node stays a
+     * member, keeps its locks, and can make new offers. Cancelling the future does not stop the moves.
+     *
+     * @param timeout zero to one day
+     * @return the names of the movable services that have lost their state, ascending
+     */
+    default CompletableFuture<List<String>> drain(Duration timeout) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("drain"));
+    }
+
+    /**
      * Returns a consistent snapshot. Fails with {@link ClusterException.Code#QUEUE_FULL} if 4096 callers are waiting.
      */
     CompletableFuture<ClusterStatus> status();
@@ -209,6 +225,9 @@ public interface ClusterManager extends AutoCloseable {
      * {@link LockOptions#stopTime(Duration)} that a holder of a lock has declared. The node stays on the node list and
      * continues when it is started again. In a callback, begins to stop and returns. Interruption does not abort this
      * method. Idempotent; never throws.
+     *
+     * <p>A node that runs a {@link MovableTask} first drains, for up to {@link Builder#drainTime}. Unlike {@link #drain},
+     * it waits neither for quorum nor for a node that can take the service.
      *
      * <p>With a {@link Formation}, a disposable node or one beyond the cluster's size first tries to leave the cluster,
      * for up to 20 seconds.
@@ -379,6 +398,14 @@ public interface ClusterManager extends AutoCloseable {
          * rejected if the time does not cover the failure of another node and {@link LockOptions#stopTime}.
          */
         Builder leaseTime(Duration time);
+
+        /**
+         * Sets how long {@link ClusterManager#close} and {@link SingletonService#close} try to move a {@link MovableTask}
+         * with its state: zero to one day, default 20 seconds.
+         */
+        default Builder drainTime(Duration time) {
+            throw new UnsupportedOperationException("drainTime");
+        }
 
         /**
          * Sets the watchdog for {@link LockOptions.LastResort#WATCHDOG}. It is open only while such a lease is held.

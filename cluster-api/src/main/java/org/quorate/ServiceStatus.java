@@ -36,7 +36,7 @@ public record ServiceStatus(List<Service> services, List<String> maintenance, Op
         STARTING,
         /** It has started. */
         RUNNING,
-        /** It was asked to stop, so that it can start on another node. */
+        /** It hands its state over or was asked to stop, so that it can start on another node. */
         MOVING,
         /** Its node is lost. It starts elsewhere when the lease has expired and the store is writable. */
         FENCING,

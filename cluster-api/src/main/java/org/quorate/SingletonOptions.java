@@ -1,9 +1,11 @@
 package org.quorate;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.quorate.internal.Durations;
 import org.quorate.internal.StorePath;
 
 /**
@@ -11,9 +13,13 @@ import org.quorate.internal.StorePath;
  * Among the nodes that these options allow and prefer, the one with the fewest services is chosen, then the lowest id.
  */
 public final class SingletonOptions {
-    /** Any node, no fail-back, one restart, and {@link LockOptions#DEFAULT}. */
+    /** Any node, no fail-back, one restart, {@link LockOptions#DEFAULT}, and pauses of 100 ms, at most 5 s. */
     public static final SingletonOptions DEFAULT = new SingletonOptions(
-            new Placement(List.of(), false, false, List.of(), List.of()), 0, 1, LockOptions.DEFAULT);
+            new Placement(List.of(), false, false, List.of(), List.of()),
+            0,
+            1,
+            LockOptions.DEFAULT,
+            new Pause(Duration.ofMillis(100), Duration.ofSeconds(5)));
 
     /**
      * The options that have to be the same on all nodes. They contain at most {@link #MAX_NAMES} names.
@@ -55,20 +61,24 @@ public final class SingletonOptions {
         }
     }
 
+    private record Pause(Duration goal, Duration max) {}
+
     private final Placement placement;
     private final int revision;
     private final int restarts;
     private final LockOptions lock;
+    private final Pause pause;
 
-    private SingletonOptions(Placement placement, int revision, int restarts, LockOptions lock) {
+    private SingletonOptions(Placement placement, int revision, int restarts, LockOptions lock, Pause pause) {
         this.placement = placement;
         this.revision = revision;
         this.restarts = restarts;
         this.lock = Objects.requireNonNull(lock);
+        this.pause = pause;
     }
 
     private SingletonOptions with(Placement changed) {
-        return new SingletonOptions(changed, revision, restarts, lock);
+        return new SingletonOptions(changed, revision, restarts, lock, pause);
     }
 
     /** Adds a group of equally preferred nodes, by name. Earlier groups are better; all other nodes come last. */
@@ -118,7 +128,7 @@ public final class SingletonOptions {
 
     /** Sets the revision of the placement options; default 0. Raise it when they change: the highest one counts. */
     public SingletonOptions revision(int number) {
-        return new SingletonOptions(placement, number, restarts, lock);
+        return new SingletonOptions(placement, number, restarts, lock, pause);
     }
 
     /** Returns the revision of the placement options. */
@@ -132,7 +142,7 @@ public final class SingletonOptions {
      */
     public SingletonOptions restarts(int times) {
         if (times < 0) throw new IllegalArgumentException("restarts is " + times + " but must be 0 or more");
-        return new SingletonOptions(placement, revision, times, lock);
+        return new SingletonOptions(placement, revision, times, lock, pause);
     }
 
     /** Returns how often a failed service is started again on the same node. */
@@ -142,11 +152,35 @@ public final class SingletonOptions {
 
     /** Sets the options of the service's lease. */
     public SingletonOptions lock(LockOptions options) {
-        return new SingletonOptions(placement, revision, restarts, options);
+        return new SingletonOptions(placement, revision, restarts, options, pause);
     }
 
     /** Returns the options of the service's lease. */
     public LockOptions lock() {
         return lock;
+    }
+
+    /**
+     * Sets how long a {@link MovableTask} may pause when it moves. It copies its state until a round takes at most
+     * {@code goal}, or for ten rounds if the last one takes at most {@code max}; otherwise it stays. It also resumes if
+     * the other node has not confirmed the rest within {@code max}. The setting of the node that it leaves counts.
+     *
+     * @throws IllegalArgumentException unless 0 &lt; goal &le; max &le; one hour
+     */
+    public SingletonOptions pause(Duration goal, Duration max) {
+        if (goal.isNegative() || goal.isZero() || goal.compareTo(max) > 0 || max.compareTo(Duration.ofHours(1)) > 0)
+            throw new IllegalArgumentException("the pause has the goal " + Durations.text(goal) + " and the maximum "
+                    + Durations.text(max) + ", but needs 0 < goal <= maximum <= one hour");
+        return new SingletonOptions(placement, revision, restarts, lock, new Pause(goal, max));
+    }
+
+    /** Returns the goal of {@link #pause}. */
+    public Duration pauseGoal() {
+        return pause.goal;
+    }
+
+    /** Returns the maximum of {@link #pause}. */
+    public Duration maxPause() {
+        return pause.max;
     }
 }

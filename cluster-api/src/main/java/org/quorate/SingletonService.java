@@ -25,7 +25,10 @@ public interface SingletonService extends AutoCloseable {
      */
     CompletableFuture<Void> whenClosed();
 
-    /** Withdraws the offer. If the service runs here, it stops and moves away. Does not wait. Idempotent. */
+    /**
+     * Withdraws the offer. If the service runs here, it stops and moves away. A {@link MovableTask} first hands its state
+     * over, as when the node is closed. Does not wait. Idempotent.
+     */
     @Override
     void close();
 }

@@ -14,14 +14,17 @@ import org.quorate.internal.Durations;
  * @param watchdog empty for the host's default
  * @param isDisposable whether another cluster may replace this one after the usual takeover time, so that no lease may
  *     last longer
+ * @param drainTime how long closing may take to move services with their state
  */
-public record LeaseSettings(Optional<Duration> leaseTime, Optional<WatchdogDevice> watchdog, boolean isDisposable) {
+public record LeaseSettings(
+        Optional<Duration> leaseTime, Optional<WatchdogDevice> watchdog, boolean isDisposable, Duration drainTime) {
     /** Nothing is set. */
-    public static final LeaseSettings DEFAULT = new LeaseSettings(Optional.empty(), Optional.empty(), false);
+    public static final LeaseSettings DEFAULT =
+            new LeaseSettings(Optional.empty(), Optional.empty(), false, Duration.ofSeconds(20));
 
     /** Returns a copy with this lease time. */
     public LeaseSettings withLeaseTime(Duration time) {
-        return new LeaseSettings(Optional.of(checked("the lease time", time)), watchdog, isDisposable);
+        return new LeaseSettings(Optional.of(checked("the lease time", time)), watchdog, isDisposable, drainTime);
     }
 
     /** Returns a copy with this watchdog. */
@@ -29,12 +32,25 @@ public record LeaseSettings(Optional<Duration> leaseTime, Optional<WatchdogDevic
         return new LeaseSettings(
                 leaseTime,
                 Optional.of(new WatchdogDevice(device, checked("the watchdog's timeout", timeout))),
-                isDisposable);
+                isDisposable,
+                drainTime);
     }
 
     /** Returns a copy for a disposable replica. */
     public LeaseSettings disposable() {
-        return new LeaseSettings(leaseTime, watchdog, true);
+        return new LeaseSettings(leaseTime, watchdog, true, drainTime);
+    }
+
+    /** Returns a copy with this drain time. */
+    public LeaseSettings withDrainTime(Duration time) {
+        return new LeaseSettings(leaseTime, watchdog, isDisposable, checkedDrainTime(time));
+    }
+
+    static Duration checkedDrainTime(Duration time) {
+        if (time.isNegative() || time.compareTo(Duration.ofDays(1)) > 0)
+            throw new IllegalArgumentException(
+                    "the time to drain is " + Durations.text(time) + " but must be zero to one day");
+        return time;
     }
 
     /** Returns the error of a disposable replica for {@code what}, which makes leases longer. */

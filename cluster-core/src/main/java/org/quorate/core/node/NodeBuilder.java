@@ -226,6 +226,12 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder drainTime(Duration time) {
+        leases = leases.withDrainTime(time);
+        return this;
+    }
+
+    @Override
     public NodeBuilder watchdog(Path device, Duration timeout) {
         leases = leases.withWatchdog(device, timeout);
         return this;
