@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate --data-dir D store ...}. */
 @Command(
         name = "store",
+        subcommands = MirrorCommand.class,
         description = {
             "Reads and changes values that are the same on all nodes.",
             "Exit code 4 if there is no such entry, or if a condition is not met."

@@ -19,7 +19,7 @@ import org.quorate.agent.json.JsonObject;
 
 /**
  * Sends a request to an agent through its admin socket. Each instance sends one request. Waits with a timeout, in case
- * the agent hangs. Not thread-safe.
+ * the agent hangs. Not thread-safe, but another thread may close it, which ends a wait with an exception.
  */
 public final class AdminClient implements AutoCloseable {
     private final Path path;

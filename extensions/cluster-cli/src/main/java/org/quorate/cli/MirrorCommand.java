@@ -1,0 +1,121 @@
+package org.quorate.cli;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.quorate.StoreMirror;
+import org.quorate.agent.json.Printable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate --data-dir D store mirror PATH DIR -- COMMAND}. */
+@Command(
+        name = "mirror",
+        description = {
+            "Keeps a directory of the store as read-only files in DIR/current, until it receives SIGTERM.",
+            "Runs the command after -- when DIR has a version at the start, and after each change, without a shell."
+                    + " Waits for an agent that is not running."
+        })
+final class MirrorCommand extends QuorateCommand implements Callable<Integer> {
+    /** From SIGTERM to SIGKILL for a command; less than the mirror waits when it is closed. */
+    private static final long STOP_SECONDS = 5;
+
+    @Parameters(index = "0", paramLabel = "PATH", description = "the directory of the store, such as nginx")
+    private String path = "";
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "missing, empty, or that of an earlier mirror")
+    private Path directory = Path.of("");
+
+    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND", description = "the program and its arguments")
+    private List<String> words = new ArrayList<>();
+
+    @Option(names = "--public", description = "let all users read the files")
+    private boolean isPublic;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = TimeArgument.class,
+            description = "stop the command after this time, and repeat it later (default: 60s)")
+    private Duration timeout = Duration.ofSeconds(60);
+
+    @Override
+    public Integer call() {
+        if (timeout.isZero()) throw wrongUsage("--timeout must be more than 0");
+        if (directory.toString().isEmpty()) throw wrongUsage("DIR is empty; name a directory");
+        Path unused = agentDir(); // a missing --data-dir is no reason to wait
+        StoreMirror mirror = start();
+        // After a signal, the exit code would be 128 plus its number.
+        Thread onSignal = new Thread(
+                () -> {
+                    mirror.close();
+                    Runtime.getRuntime().halt(0);
+                },
+                "mirror-stop");
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try (mirror) {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException embedded) {
+            Runtime.getRuntime().removeShutdownHook(onSignal);
+            Thread.currentThread().interrupt();
+        }
+        return 0;
+    }
+
+    private StoreMirror start() {
+        StoreMirror.Listener listener = new StoreMirror.Listener() {
+            @Override
+            public void onSwitch(Path current) throws IOException, InterruptedException {
+                out().println("Current: " + Printable.line(current.toString()));
+                if (!words.isEmpty()) runCommand(current);
+            }
+
+            @Override
+            public void onProblem(String message, Throwable cause) {
+                progress(message);
+                if (isVerbose()) cause.printStackTrace(err());
+            }
+        };
+        StoreMirror.Access access = isPublic ? StoreMirror.Access.PUBLIC : StoreMirror.Access.OWNER;
+        try {
+            return StoreMirror.start(new AgentStore(this::agentDir), path, directory, access, listener);
+        } catch (IllegalArgumentException invalidPath) {
+            throw new CliFailure(String.valueOf(invalidPath.getMessage()));
+        }
+    }
+
+    private void runCommand(Path current) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+        builder.environment().put("QUORATE_MIRROR", current.toString());
+        Process process =
+                builder.redirectInput(Redirect.from(new File("/dev/null"))).start();
+        try {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS))
+                throw new CliFailure(words.get(0) + " did not end within " + timeout.toMillis() + " ms; see --timeout");
+            if (process.exitValue() != 0)
+                throw new CliFailure(words.get(0) + " ended with exit code " + process.exitValue());
+        } finally {
+            if (process.isAlive()) stop(process);
+        }
+    }
+
+    private static void stop(Process process) throws InterruptedException {
+        List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
+        all.forEach(ProcessHandle::destroy);
+        try {
+            process.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+        } finally {
+            Stream.concat(process.descendants(), all.stream()).forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package org.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterManager;
+import org.quorate.ClusterStore;
+import org.quorate.StoreMirror;
+import org.quorate.Transaction;
+import org.quorate.agent.TestAgent;
+import org.quorate.testkit.LoopbackAddress;
+
+/** {@code quorate store mirror} in a process of its own, without a locale and with the umask 077. */
+@Timeout(180)
+@Tag("slow")
+class MirrorCommandTest {
+    @TempDir
+    Path temp;
+
+    private final String address = LoopbackAddress.random();
+    private TestAgent agent;
+    private Process mirror;
+    private Path conf;
+    private Path log;
+
+    @BeforeEach
+    void startAgent() {
+        conf = temp.resolve("conf");
+        log = temp.resolve("log");
+        Path data = temp.resolve("node");
+        agent = new TestAgent(
+                        data,
+                        null,
+                        () -> ClusterManager.builder()
+                                .dataDir(data)
+                                .nodeName("plum")
+                                .link(0, address)
+                                .createIfAbsent("orchard"))
+                .start();
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (mirror != null) {
+            mirror.descendants().forEach(ProcessHandle::destroyForcibly);
+            mirror.destroyForcibly().waitFor();
+        }
+        agent.close();
+    }
+
+    private ClusterStore store() {
+        return agent.node().store();
+    }
+
+    private void startMirror(String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "umask 077; exec \"$@\"", "sh"));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
+        command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(List.of("--data-dir", "" + temp.resolve("node"), "store", "mirror", "app", "" + conf));
+        command.addAll(List.of(words));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("LC_ALL", "C");
+        mirror = builder.redirectOutput(log.toFile()).start();
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(10));
+    }
+
+    private void awaitPrinted(String... parts) {
+        soon().untilAsserted(() -> assertThat(Files.readString(log)).containsSubsequence(parts));
+    }
+
+    @Test
+    void runsTheCommandAfterEachChangeSurvivesTheAgentAndEndsOnSigterm() throws Exception {
+        store().commit(Transaction.begin().put("app/a", "one").put("app/\u00e4/\u20ac", new byte[] {-1, 0}))
+                .join();
+        String script = "v=$(cat \"$QUORATE_MIRROR/a\"); echo \"saw $v $1\"; case $v in"
+                + " fail) exit 7;; hang) sleep 600;; esac";
+        startMirror("--public", "--timeout", "1s", "--", "sh", "-c", script, "sh", "$HOME; --public *");
+        awaitPrinted("Current: ", "saw one $HOME; --public *");
+        Path foreign = Path.of(URI.create(conf.toUri() + "current/%C3%A4/%E2%82%AC"));
+        assertThat(foreign).hasBinaryContent(new byte[] {-1, 0});
+        assertThat(Stream.of(foreign, foreign.getParent(), conf.resolve("current"), conf))
+                .extracting(each -> PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
+                .containsExactly("r--r--r--", "rwxr-xr-x", "rwxr-xr-x", "rwxr-xr-x");
+        assertThatThrownBy(() -> StoreMirror.start(store(), "app", conf, current -> {}))
+                .hasMessageContaining("a mirror in another process");
+
+        agent.close();
+        awaitPrinted("keeps its files");
+        assertThat(conf.resolve("current/a")).hasContent("one");
+        startAgent();
+        store().commit(Transaction.begin().put("app/a", "fail").delete("app/\u00e4"))
+                .join();
+        awaitPrinted("saw fail", "sh ended with exit code 7");
+        assertThat(foreign.getParent()).doesNotExist();
+        store().put("app/a", "hang").join();
+        awaitPrinted("saw hang", "did not end within 1000 ms", "saw hang");
+
+        List<ProcessHandle> command =
+                soon().until(() -> mirror.descendants().toList(), processes -> !processes.isEmpty());
+        mirror.destroy();
+        assertThat(mirror.waitFor()).isZero();
+        soon().until(() ->
+                command.stream().allMatch(each -> each.info().command().isEmpty()));
+    }
+
+    @Test
+    void aMirrorThatIsRefusedInThisJvmDoesNotReleaseTheLock() throws Exception {
+        StoreMirror first = StoreMirror.start(store(), "app", conf, current -> {});
+        try (first) {
+            assertThatThrownBy(() -> StoreMirror.start(store(), "app", conf, current -> {}))
+                    .hasMessageContaining("in this process");
+            startMirror();
+            assertThat(mirror.waitFor()).isEqualTo(1);
+            assertThat(log).content().contains("quorate: cannot use", "a mirror in another process");
+        }
+    }
+
+    @Test
+    void aReaderNeverSeesAMixWhileTheMirrorIsKilled() throws Exception {
+        killAtRandom(3);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(1800)
+    void aReaderNeverSeesAMixInManyKills() throws Exception {
+        killAtRandom(Integer.getInteger("mirror.kills", 200));
+    }
+
+    private void killAtRandom(int kills) throws Exception {
+        long seed = Long.getLong("mirror.seed", new Random().nextLong());
+        System.out.println("-Dmirror.seed=" + seed);
+        Random random = new Random(seed);
+        for (int i = 0; i < 20; i++) store().put("app/same/" + i, "same").join();
+        writePair(0);
+        AtomicBoolean isOver = new AtomicBoolean();
+        FutureTask<Integer> writer = new FutureTask<>(() -> {
+            int count = 0;
+            for (; !isOver.get(); LockSupport.parkNanos(2_000_000)) writePair(++count);
+            return count;
+        });
+        FutureTask<Integer> reader = new FutureTask<>(() -> {
+            int count = 0;
+            for (; !isOver.get(); LockSupport.parkNanos(200_000)) if (readPair() >= 0) count++;
+            return count;
+        });
+        new Thread(writer).start();
+        new Thread(reader).start();
+        int halfDone = 0;
+        try {
+            for (int kill = 0; kill < kills; kill++) {
+                int before = readPair();
+                startMirror();
+                soon().pollInSameThread().until(() -> readPair() > before);
+                LockSupport.parkNanos(random.nextInt(100_000_000)); // the moment of the kill
+                mirror.destroyForcibly().waitFor();
+                assertThat(readPair()).isGreaterThan(before);
+                if (generations() > 2) halfDone++;
+            }
+        } finally {
+            isOver.set(true);
+        }
+        int last = writer.get();
+        assertThat(reader.get()).isPositive();
+        StoreMirror again = StoreMirror.start(store(), "app", conf, current -> {});
+        try (again) {
+            soon().until(() -> readPair() == last && generations() <= 2);
+        }
+        System.out.println(kills + " kills, " + halfDone + " with leftovers; " + last + " transactions, " + reader.get()
+                + " reads");
+    }
+
+    private void writePair(int number) {
+        String value = number + " ".repeat(10_000) + number;
+        store().commit(Transaction.begin().put("app/a", value).put("app/z/b", value))
+                .join();
+    }
+
+    /** Returns the number that both files have; -1 if there is no link yet, or the mirror has removed the directory. */
+    private int readPair() throws IOException {
+        Path link = conf.resolve("current");
+        if (!Files.isSymbolicLink(link)) return -1;
+        Path resolved = Files.readSymbolicLink(link);
+        try {
+            String value = Files.readString(conf.resolve(resolved).resolve("a"));
+            String number = value.substring(0, value.indexOf(' '));
+            assertThat(value).endsWith(" " + number);
+            assertThat(Files.readString(conf.resolve(resolved).resolve("same/19")))
+                    .isEqualTo("same");
+            assertThat(Files.readString(conf.resolve(resolved).resolve("z/b"))).isEqualTo(value);
+            return Integer.parseInt(number);
+        } catch (NoSuchFileException removed) {
+            if (Files.readSymbolicLink(link).equals(resolved)) throw removed;
+            return -1;
+        }
+    }
+
+    private long generations() throws IOException {
+        try (Stream<Path> files = Files.list(conf)) {
+            return files.filter(each -> each.getFileName().toString().contains("-v"))
+                    .count();
+        }
+    }
+}
