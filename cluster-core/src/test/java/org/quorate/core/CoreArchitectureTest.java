@@ -33,6 +33,7 @@ import org.quorate.core.lease.LeaseService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.NodeService;
 import org.quorate.core.store.StoreService;
+import org.quorate.core.stream.StreamService;
 import org.quorate.testkit.FileCycles;
 
 /** The rules for the packages of this module, as {@code docs/ARCHITECTURE.md} draws them. */
@@ -53,6 +54,7 @@ class CoreArchitectureTest {
                             "join",
                             "reconfig",
                             "lease",
+                            "stream",
                             "store",
                             "runtime",
                             "files",
@@ -64,6 +66,7 @@ class CoreArchitectureTest {
             Map.entry("join", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("reconfig", Set.of("files", "config", "pki", "json", "system")),
             Map.entry("lease", Set.of("store", "runtime", "json", "system")),
+            Map.entry("stream", Set.of("runtime", "files", "config", "pki", "json", "system")),
             Map.entry("store", Set.of("runtime", "files", "config", "system")),
             Map.entry("runtime", Set.of("protocol", "files", "config", "json", "system")),
             Map.entry("protocol", Set.of("config")),
@@ -92,6 +95,7 @@ class CoreArchitectureTest {
             "runtime",
             "store",
             "lease",
+            "stream",
             "reconfig",
             "join",
             "files",
@@ -233,7 +237,7 @@ class CoreArchitectureTest {
 
     @Test
     void onePlaceBuildsANode() {
-        for (Class<?> part : List.of(NodeRuntime.class, StoreService.class, LeaseService.class))
+        for (Class<?> part : List.of(NodeRuntime.class, StoreService.class, StreamService.class, LeaseService.class))
             assertThat(CLASSES.get(part).getConstructorCallsToSelf())
                     .map(call -> call.getOriginOwner().getSimpleName())
                     .filteredOn(caller -> !caller.equals(part.getSimpleName()))

@@ -33,6 +33,7 @@ import org.quorate.ServiceStatus;
 import org.quorate.SingletonOptions;
 import org.quorate.SingletonService;
 import org.quorate.SingletonTask;
+import org.quorate.Streams;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.NodeService;
 import org.quorate.core.runtime.NodeState;
@@ -75,7 +76,7 @@ public final class LeaseService implements NodeService, LockService {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** Creates the locks of a node that has not started. They are recorded in {@code store}. */
-    public LeaseService(NodeRuntime runtime, StoreService store, LeaseSettings settings) {
+    public LeaseService(NodeRuntime runtime, StoreService store, LeaseSettings settings, Streams streams) {
         this.runtime = runtime;
         self = runtime.id();
         driver = store.leases();

@@ -27,6 +27,7 @@ import org.quorate.ServiceAdmin;
 import org.quorate.SingletonOptions;
 import org.quorate.SingletonService;
 import org.quorate.SingletonTask;
+import org.quorate.Streams;
 import org.quorate.View;
 import org.quorate.core.runtime.NodeRuntime;
 
@@ -153,6 +154,11 @@ public final class EmbeddedClusterManager implements ClusterManager {
     @Override
     public ClusterStore store() {
         return parts.store().forApplication();
+    }
+
+    @Override
+    public Streams streams() {
+        return parts.streams().forApplication();
     }
 
     @Override

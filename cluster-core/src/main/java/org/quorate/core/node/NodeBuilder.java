@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.NodeSetup;
 import org.quorate.Progress;
+import org.quorate.StreamOptions;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
@@ -198,6 +200,12 @@ public final class NodeBuilder implements ClusterManager.Builder {
     @Override
     public NodeBuilder storeOnRing() {
         options = options.keepingStoreOnRing();
+        return this;
+    }
+
+    @Override
+    public NodeBuilder streams(StreamOptions streams) {
+        options = options.withStreams(Objects.requireNonNull(streams));
         return this;
     }
 

@@ -57,6 +57,7 @@ final class NodeMaintenance implements NodeService {
         this.parts = parts;
         this.runtime = parts.runtime();
         this.admin = new NodeAdmin(this::services, this::leave, runtime);
+        parts.streams().useRoster(node.directory(), () -> services().changes().stored());
     }
 
     /** Starts the services, unless the node has already failed. */

@@ -13,6 +13,7 @@ import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.NodeState;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.store.StoreService;
+import org.quorate.core.stream.StreamService;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,9 +23,11 @@ import org.slf4j.LoggerFactory;
  *
  * @param runtime its membership in the ring
  * @param store built on the runtime
- * @param leases built on both
+ * @param streams built on the runtime
+ * @param leases built on all of them
  */
-public record NodeParts(NodeRuntime runtime, StoreService store, LeaseService leases) implements AutoCloseable {
+public record NodeParts(NodeRuntime runtime, StoreService store, StreamService streams, LeaseService leases)
+        implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
 
     /** Builds the parts. They open nothing before {@link #start}. */
@@ -32,16 +35,18 @@ public record NodeParts(NodeRuntime runtime, StoreService store, LeaseService le
         NodeRuntime runtime = new NodeRuntime(settings, options, clock);
         StoreService store =
                 new StoreService(runtime, settings.dataDir(), clock, leases.leaseTime(), !options.keepsStoreOnRing());
-        return new NodeParts(runtime, store, new LeaseService(runtime, store, leases));
+        StreamService streams = new StreamService(runtime, settings, options.streams(), options.host());
+        return new NodeParts(runtime, store, streams, new LeaseService(runtime, store, leases, streams.internal()));
     }
 
     /**
-     * Starts the runtime; see {@link NodeRuntime#start}. At the end, the locks are given back first, then the
+     * Starts the runtime; see {@link NodeRuntime#start}. At the end, the locks are given back first, then the streams and the
      * {@code further} services close, and the store last.
      */
     public CompletableFuture<View> start(List<? extends NodeService> further) {
         List<NodeService> services = new ArrayList<>(List.of(store));
         services.addAll(further);
+        services.add(streams);
         services.add(leases);
         return runtime.start(services.toArray(NodeService[]::new));
     }

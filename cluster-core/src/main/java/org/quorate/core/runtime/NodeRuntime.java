@@ -10,11 +10,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterStatus;
 import org.quorate.Group;
 import org.quorate.GroupListener;
+import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.QuorumOverrides;
@@ -25,6 +27,7 @@ import org.quorate.RequestGroup;
 import org.quorate.RequestHandler;
 import org.quorate.View;
 import org.quorate.core.runtime.callback.Callbacks;
+import org.quorate.core.runtime.group.LoopGroup;
 import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.StateStore;
@@ -188,6 +191,21 @@ public final class NodeRuntime implements AutoCloseable {
 
     public Group joinGroup(String name, GroupListener listener) {
         return parts.groups.join(name, listener);
+    }
+
+    /** Joins a group whose name begins with {@code quorate/}, and whose events need no callback. */
+    public LoopGroup joinOnLoop(String name, LoopGroup.Listener listener) {
+        return parts.groups.joinOnLoop(name, listener);
+    }
+
+    /** Returns the configuration in use. */
+    public ClusterConfig config() {
+        return parts.statusTracker.config();
+    }
+
+    /** Returns the present links. On the event loop. */
+    public List<LinkStatus> links() {
+        return parts.loopQueue.links();
     }
 
     public RequestGroup joinRequestGroup(String name, RequestHandler handler) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.quorate.Heuristics;
+import org.quorate.StreamOptions;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.system.SystemHost;
 import org.quorate.spi.LinkTransport;
@@ -21,6 +22,7 @@ import org.quorate.spi.QuorumProvider;
  * @param host resolves the host names of the node list
  * @param resolvesLater whether the host name of a peer may be unknown at the start, and is looked up again
  * @param keepsStoreOnRing whether the ring orders the entries of the store, and no sequencer
+ * @param streams where streams run
  */
 public record RuntimeOptions(
         Map<String, String> attributes,
@@ -30,7 +32,8 @@ public record RuntimeOptions(
         Optional<Heuristics> heuristics,
         LocalHost host,
         boolean resolvesLater,
-        boolean keepsStoreOnRing) {
+        boolean keepsStoreOnRing,
+        StreamOptions streams) {
     /** Nothing is set. */
     public static final RuntimeOptions DEFAULT = new RuntimeOptions(
             Map.of(),
@@ -40,7 +43,8 @@ public record RuntimeOptions(
             Optional.empty(),
             new SystemHost(),
             false,
-            false);
+            false,
+            StreamOptions.DEFAULT);
 
     public RuntimeOptions withAttribute(String name, String value) {
         Map<String, String> more = new HashMap<>(attributes);
@@ -53,7 +57,8 @@ public record RuntimeOptions(
                 heuristics,
                 host,
                 resolvesLater,
-                keepsStoreOnRing);
+                keepsStoreOnRing,
+                streams);
     }
 
     public RuntimeOptions withCallbackExecutor(Executor value) {
@@ -65,7 +70,8 @@ public record RuntimeOptions(
                 heuristics,
                 host,
                 resolvesLater,
-                keepsStoreOnRing);
+                keepsStoreOnRing,
+                streams);
     }
 
     public RuntimeOptions withTransport(LinkTransport value) {
@@ -77,7 +83,8 @@ public record RuntimeOptions(
                 heuristics,
                 host,
                 resolvesLater,
-                keepsStoreOnRing);
+                keepsStoreOnRing,
+                streams);
     }
 
     public RuntimeOptions withQuorumProvider(QuorumProvider value) {
@@ -89,7 +96,8 @@ public record RuntimeOptions(
                 heuristics,
                 host,
                 resolvesLater,
-                keepsStoreOnRing);
+                keepsStoreOnRing,
+                streams);
     }
 
     public RuntimeOptions withHost(LocalHost value) {
@@ -101,17 +109,47 @@ public record RuntimeOptions(
                 heuristics,
                 value,
                 resolvesLater,
-                keepsStoreOnRing);
+                keepsStoreOnRing,
+                streams);
     }
 
     public RuntimeOptions resolvingLater() {
         return new RuntimeOptions(
-                attributes, callbackExecutor, transport, quorumProvider, heuristics, host, true, keepsStoreOnRing);
+                attributes,
+                callbackExecutor,
+                transport,
+                quorumProvider,
+                heuristics,
+                host,
+                true,
+                keepsStoreOnRing,
+                streams);
     }
 
     public RuntimeOptions keepingStoreOnRing() {
         return new RuntimeOptions(
-                attributes, callbackExecutor, transport, quorumProvider, heuristics, host, resolvesLater, true);
+                attributes,
+                callbackExecutor,
+                transport,
+                quorumProvider,
+                heuristics,
+                host,
+                resolvesLater,
+                true,
+                streams);
+    }
+
+    public RuntimeOptions withStreams(StreamOptions value) {
+        return new RuntimeOptions(
+                attributes,
+                callbackExecutor,
+                transport,
+                quorumProvider,
+                heuristics,
+                host,
+                resolvesLater,
+                keepsStoreOnRing,
+                value);
     }
 
     public RuntimeOptions withHeuristics(Heuristics value) {
@@ -123,6 +161,7 @@ public record RuntimeOptions(
                 Optional.ofNullable(value),
                 host,
                 resolvesLater,
-                keepsStoreOnRing);
+                keepsStoreOnRing,
+                streams);
     }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.quorate.core.config.NumericAddress;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Round;
-import org.quorate.core.join.wire.NumericAddress;
 import org.quorate.core.join.wire.Presence;
 
 /**

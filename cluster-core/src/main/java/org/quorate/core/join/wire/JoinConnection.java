@@ -32,6 +32,7 @@ import javax.net.ssl.TrustManager;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.pki.Trust;
 import org.quorate.core.system.OwnThread;
 
 /**

@@ -12,6 +12,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.LinkConfig;
 import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.NumericAddress;
 import org.quorate.core.config.Problem;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;

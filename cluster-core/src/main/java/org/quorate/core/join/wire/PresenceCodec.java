@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import org.quorate.ClusterConfig;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.NameRule;
+import org.quorate.core.config.NumericAddress;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 

@@ -102,6 +102,27 @@ public final class LocalGroups {
         return handle;
     }
 
+    /** Joins an internal group, and stays in it until the node stops. */
+    public LoopGroup joinOnLoop(String name, LoopGroup.Listener listener) {
+        GroupHandle.LoopListener events = new GroupHandle.LoopListener() {
+            @Override
+            public void changed(GroupChange change) {
+                listener.changed(change);
+            }
+
+            @Override
+            public void message(GroupMember sender, byte[] payload) {
+                listener.message(sender, payload);
+            }
+
+            @Override
+            public void left() {}
+        };
+        GroupHandle handle = create(number -> new GroupHandle(name, number, member(number), channel, events));
+        join(handle);
+        return payload -> handle.submit(payload, null);
+    }
+
     /** Joins a group for requests. */
     public RequestGroup requests(String name, RequestHandler handler) {
         // a restarted node with the same process id must not reuse request numbers

@@ -35,7 +35,7 @@ import org.quorate.spi.QuorumState.NodeVotes;
 public final class StatusTracker {
     private static final Pattern VERSION = Pattern.compile("[\\w.+-]{1,64}");
 
-    private ClusterConfig config;
+    private volatile ClusterConfig config;
     private final NodeId self;
     private final Optional<AddressTable> table;
     private final Clock clock;
@@ -53,6 +53,11 @@ public final class StatusTracker {
         this.table = table;
         this.clock = clock;
         versions.put(self, SoftwareVersion.TEXT);
+    }
+
+    /** Returns the configuration in use. Any thread. */
+    public ClusterConfig config() {
+        return config;
     }
 
     /** Applies a new configuration. */

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.quorate.NodeId;
 import org.quorate.StoreReplica;
 import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.NumericAddress;
 import org.quorate.core.formation.engine.FormationEffect.SetAddress;
 import org.quorate.core.formation.engine.FormationInput.Refusal;
 import org.quorate.core.formation.engine.MembershipRules.Verdict;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Round;
-import org.quorate.core.join.wire.NumericAddress;
 import org.quorate.core.join.wire.Presence;
 
 /** One engine, step by step. Replica n has the name "nn", the key "kn", the node id n and the address 10.0.0.n. */

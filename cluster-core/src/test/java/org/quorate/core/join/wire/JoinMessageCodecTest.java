@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.config.CandidateNode;
+import org.quorate.core.config.NumericAddress;
 import org.quorate.core.config.Problem;
 import org.quorate.core.json.StrictJson.Malformed;
 

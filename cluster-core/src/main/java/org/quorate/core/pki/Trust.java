@@ -1,4 +1,4 @@
-package org.quorate.core.join.wire;
+package org.quorate.core.pki;
 
 import java.net.Socket;
 import java.security.cert.CertificateException;
@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  * Trusts peers only by the fingerprint of their certificate or key. Ignores names, dates and signatures. Used for one
  * connection, and remembers the certificate that the peer presented.
  */
-final class Trust extends X509ExtendedTrustManager {
+public final class Trust extends X509ExtendedTrustManager {
     private final Predicate<X509Certificate> accepted;
     private volatile @Nullable X509Certificate shown;
 
-    Trust(Predicate<X509Certificate> accepted) {
+    public Trust(Predicate<X509Certificate> accepted) {
         this.accepted = accepted;
     }
 
     /** Returns the peer's certificate, trusted or not. */
-    Optional<X509Certificate> shown() {
+    public Optional<X509Certificate> shown() {
         return Optional.ofNullable(shown);
     }
 
-    boolean accepts(X509Certificate certificate) {
+    public boolean accepts(X509Certificate certificate) {
         return accepted.test(certificate);
     }
 

@@ -1,4 +1,4 @@
-package org.quorate.core.join.wire;
+package org.quorate.core.config;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;

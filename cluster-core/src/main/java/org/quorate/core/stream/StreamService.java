@@ -1,0 +1,478 @@
+package org.quorate.core.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Member;
+import org.quorate.NodeId;
+import org.quorate.NodeStream;
+import org.quorate.Registration;
+import org.quorate.StreamHandler;
+import org.quorate.StreamOptions;
+import org.quorate.Streams;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.config.NumericAddress;
+import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.StoredConfig;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Identity;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
+import org.quorate.core.runtime.NodeSettings;
+import org.quorate.core.runtime.NodeState;
+import org.quorate.core.stream.Introduction.Invitation;
+import org.quorate.core.stream.Introduction.Refusal;
+import org.quorate.core.stream.Introduction.Request;
+import org.quorate.core.stream.Introductions.Answer;
+import org.quorate.core.stream.Introductions.Call;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The streams of a node. It holds no port, group or thread before its first use. Thread-safe. */
+public final class StreamService implements NodeService {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamService.class);
+
+    private static final String INTERNAL = "quorate/";
+
+    /** In addition to those of the application, so that it cannot keep services from moving. */
+    private static final int MAX_INTERNAL_STREAMS = 16;
+
+    private static final int MAX_NAMES = 4096;
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long JOIN_MILLIS = 1000;
+    private static final long STOP_MILLIS = 200;
+
+    private final NodeRuntime runtime;
+    private final StreamOptions options;
+    private final StreamCounters counters = new StreamCounters();
+    private final StreamThreads threads;
+    private final StreamKeys keys;
+    private final StreamAddresses addresses;
+    private final Introductions introductions;
+    private final Keeper keeper;
+    private final Pace pace;
+    private final Names application = new Names(false, Streams.MAX_STREAMS);
+    private final Names internal = new Names(true, MAX_INTERNAL_STREAMS);
+
+    private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>(); // changed under this
+    private volatile @Nullable StreamPort port; // changed under this
+    private volatile boolean isUsed;
+    private volatile boolean isClosed; // changed under this
+
+    public StreamService(NodeRuntime runtime, NodeSettings settings, StreamOptions options, LocalHost host) {
+        this.runtime = runtime;
+        this.options = options;
+        NodeId self = runtime.id();
+        threads = new StreamThreads(self);
+        keys = new StreamKeys(self, runtime::config);
+        Optional<InetAddress> unlisted =
+                settings.addresses().map(table -> table.own().getAddress());
+        addresses = new StreamAddresses(self, options, host, runtime::config, unlisted);
+        introductions = new Introductions(
+                self,
+                listener -> runtime.joinOnLoop(Introductions.GROUP, listener),
+                runtime::links,
+                new Requests(),
+                counters);
+        keeper = new Keeper(threads.named("stream-keeper"));
+        pace = new Pace(options.maxBytesPerSecond());
+    }
+
+    /** Makes the node show its own certificate, and check the keys of the others against the roster. Before the start. */
+    public void useRoster(NodeDirectory directory, Supplier<StoredConfig> stored) {
+        keys.useRoster(directory, stored);
+    }
+
+    /** Returns the streams of the application. */
+    public Streams forApplication() {
+        return application;
+    }
+
+    /**
+     * Returns the streams whose names begin with {@code quorate/}, of which a node has 16. Their futures complete on a
+     * thread of the stream, not in a callback. {@code serve} binds the port, but never waits for the node.
+     */
+    public Streams internal() {
+        return internal;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return isUsed ? counters.toMap(application.active() + internal.active()) : Map.of();
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (isClosed) return;
+            isClosed = true;
+            handlers.clear();
+            closePortIfUnused();
+        }
+        keeper.close(runtime + " has stopped");
+        threads.stop(STOP_MILLIS);
+    }
+
+    private void checkRunning() {
+        if (isClosed || runtime.hasStopped()) throw new ClusterException(Code.CLOSED, runtime + " has stopped");
+    }
+
+    private Optional<Member> member(Predicate<Member> wanted) {
+        if (!runtime.membership().hasView()) return Optional.empty();
+        return runtime.membership().view().members().stream().filter(wanted).findFirst();
+    }
+
+    /** Says why a stream could not be opened. */
+    private ClusterException explained(Throwable failure) {
+        if (isClosed) return new ClusterException(Code.CLOSED, runtime + " has stopped");
+        if (failure instanceof ClusterException clear) return clear;
+        return new ClusterException(
+                failure instanceof IOException || failure instanceof OutOfMemoryError
+                        ? Code.QUEUE_FULL
+                        : Code.INTERNAL_ERROR,
+                runtime + " cannot set up a stream (" + failure + "); check its limits for threads, open files and"
+                        + " memory",
+                failure);
+    }
+
+    /** The right to one stream. */
+    private static final class Slot {
+        private final Semaphore free;
+        private final AtomicBoolean isFreed = new AtomicBoolean();
+
+        Slot(Semaphore free) {
+            this.free = free;
+        }
+
+        void free() {
+            if (!isFreed.getAndSet(true)) free.release();
+        }
+    }
+
+    /** The streams of either the application or the node itself. */
+    private final class Names implements Streams {
+        private final boolean isInternal;
+        private final int most;
+        private final Semaphore free;
+
+        Names(boolean isInternal, int most) {
+            this.isInternal = isInternal;
+            this.most = most;
+            this.free = new Semaphore(most);
+        }
+
+        long active() {
+            return (long) most - free.availablePermits();
+        }
+
+        Slot take() {
+            if (free.tryAcquire()) return new Slot(free);
+            throw new ClusterException(
+                    Code.QUEUE_FULL, runtime + " already has " + most + " streams; try again when one is closed");
+        }
+
+        private void check(String name) {
+            int bytes = name.getBytes(UTF_8).length;
+            if (bytes < 1 || bytes > MAX_NAME_BYTES || !UTF_8.newEncoder().canEncode(name))
+                throw new IllegalArgumentException("the name of the stream has " + bytes + " bytes; use 1.."
+                        + MAX_NAME_BYTES + " bytes of valid UTF-8");
+            if (name.startsWith(INTERNAL) != isInternal)
+                throw new IllegalArgumentException("the name " + name + " is not allowed: those that begin with "
+                        + INTERNAL + " are for the streams of the nodes themselves");
+        }
+
+        @Override
+        public Registration serve(String name, StreamHandler handler) {
+            check(name);
+            Registration registration = register(name, Objects.requireNonNull(handler));
+            if (!isInternal && runtime.state() == NodeState.MEMBER) introductions.awaitJoin(JOIN_MILLIS);
+            return registration;
+        }
+
+        @Override
+        public CompletableFuture<NodeStream> open(NodeId node, String name) {
+            return open(node.toString(), each -> each.id().equals(node), name);
+        }
+
+        @Override
+        public CompletableFuture<NodeStream> open(String nodeName, String name) {
+            return open(Objects.requireNonNull(nodeName), each -> each.name().equals(nodeName), name);
+        }
+
+        private CompletableFuture<NodeStream> open(String node, Predicate<Member> wanted, String name) {
+            check(name);
+            isUsed = true;
+            CompletableFuture<NodeStream> opened = new CompletableFuture<>();
+            CompletableFuture<NodeStream> result =
+                    isInternal ? opened : runtime.callbacks().future(opened);
+            Slot slot = null;
+            try {
+                checkRunning();
+                keys.checkUsable();
+                Member peer = member(wanted)
+                        .orElseThrow(() -> new ClusterException(
+                                Code.UNREACHABLE, "node " + node + " is not in the view of " + runtime));
+                Slot taken = take();
+                slot = taken;
+                threads.named("stream-open").execute(() -> {
+                    try {
+                        FramedStream stream = connect(peer, name, taken);
+                        result.whenComplete((given, failure) -> {
+                            if (!stream.equals(given)) stream.abort("the caller has stopped waiting for it");
+                        });
+                        complete(() -> opened.complete(stream));
+                    } catch (InterruptedException | RuntimeException | Error failure) {
+                        taken.free();
+                        counters.failed.increment();
+                        ClusterException why = explained(failure);
+                        complete(() -> opened.completeExceptionally(why));
+                    }
+                });
+            } catch (ClusterException | OutOfMemoryError failure) {
+                if (slot != null) slot.free();
+                counters.failed.increment();
+                opened.completeExceptionally(explained(failure));
+            }
+            return result;
+        }
+
+        private void complete(Runnable completion) {
+            if (isInternal) completion.run();
+            else runtime.callbacks().postAlways(completion);
+        }
+    }
+
+    // the side that opens
+
+    private FramedStream connect(Member peer, String name, Slot slot) throws InterruptedException {
+        Identity own = keys.own();
+        long deadline = System.nanoTime() + OPEN_NANOS;
+        Answer answer;
+        try {
+            answer = introductions.ask(
+                    peer, new Request(name, Fingerprint.ofKey(own.certificate()), options.link()), deadline);
+        } catch (ClusterException refused) {
+            if (refused.code() != Code.NOT_FOUND || member(peer::equals).isPresent()) throw refused;
+            throw new ClusterException(Code.UNREACHABLE, peer + " has left the view");
+        }
+        Invitation invitation = answer.invitation();
+        keys.check(peer.id(), invitation.key());
+        Optional<InetAddress> from = addresses.toConnect(invitation, answer.links());
+        byte[] ticket = HexFormat.of().parseHex(invitation.ticket());
+        try {
+            TlsChannel tls = TlsChannel.connect(from, invitation.address(), ticket, own, invitation.key(), deadline);
+            FramedStream stream = begin(tls, peer, answer.presence(), name, slot);
+            counters.opened.increment();
+            return stream;
+        } catch (IOException failed) {
+            throw new ClusterException(
+                    Code.UNREACHABLE,
+                    "cannot open the stream " + name + " to " + peer + " at "
+                            + NumericAddress.text(invitation.address()) + ": "
+                            + Objects.requireNonNullElse(failed.getMessage(), failed.toString())
+                            + "; check that firewalls admit this TCP port",
+                    failed);
+        }
+    }
+
+    private FramedStream begin(TlsChannel tls, Member peer, Presence presence, String name, Slot slot) {
+        FramedStream stream = new FramedStream(tls, peer, name, pace, counters, () -> {
+            slot.free();
+            keeper.wake();
+        });
+        if (keeper.add(stream, presence)) return stream;
+        throw new ClusterException(Code.UNREACHABLE, peer + " has left the view");
+    }
+
+    // the side that serves
+
+    private Registration register(String name, StreamHandler handler) {
+        checkRunning();
+        keys.checkUsable();
+        List<InetAddress> own = addresses.all();
+        AtomicBoolean isWithdrawn = new AtomicBoolean();
+        synchronized (this) {
+            checkRunning();
+            if (handlers.containsKey(name))
+                throw new IllegalStateException(
+                        runtime + " already serves the stream " + name + "; close that registration first");
+            if (handlers.size() >= MAX_NAMES)
+                throw new ClusterException(Code.QUEUE_FULL, runtime + " already serves " + MAX_NAMES + " names");
+            try {
+                if (port == null) openPort(own);
+                introductions.join();
+                handlers.put(name, handler);
+                isUsed = true;
+            } catch (IOException | OutOfMemoryError failed) {
+                throw explained(failed);
+            } finally {
+                closePortIfUnused();
+            }
+        }
+        return () -> {
+            synchronized (this) {
+                if (!isWithdrawn.getAndSet(true)) handlers.remove(name);
+                closePortIfUnused();
+            }
+        };
+    }
+
+    /** The address of a link may be missing for now, as long as another one works. */
+    private void openPort(List<InetAddress> own) throws IOException {
+        StreamPort opened = new StreamPort(options.port(), counters, threads.named("stream-port"));
+        port = opened;
+        int missing = 0;
+        for (InetAddress each : own) {
+            try {
+                LOG.info("{} accepts streams at {}", runtime, NumericAddress.text(opened.listen(each)));
+            } catch (ClusterException refused) {
+                if (refused.code() != Code.ADDRESS_NOT_LOCAL || ++missing == own.size()) throw refused;
+            }
+        }
+    }
+
+    private void closePortIfUnused() {
+        StreamPort open = port;
+        if (open == null || !handlers.isEmpty()) return;
+        port = null;
+        open.close();
+    }
+
+    private ClusterException notServed(String name) {
+        return new ClusterException(Code.NOT_FOUND, runtime + " does not serve the stream " + name);
+    }
+
+    /** Takes requests off the event loop. */
+    private final class Requests implements Introductions.Host {
+        @Override
+        public void requested(Call call) {
+            String name = call.request().name();
+            Slot slot = null;
+            try {
+                if (!handlers.containsKey(name)) throw notServed(name);
+                Slot taken = (name.startsWith(INTERNAL) ? internal : application).take();
+                slot = taken;
+                threads.named("stream-open").execute(() -> invite(call, taken));
+            } catch (ClusterException | OutOfMemoryError failure) {
+                if (slot != null) slot.free();
+                refuse(call, failure);
+            }
+        }
+
+        @Override
+        public void peersLeft() {
+            keeper.peersLeft();
+        }
+    }
+
+    private void refuse(Call call, Throwable failure) {
+        ClusterException why = explained(failure);
+        Code code = why.code() == Code.CLOSED ? Code.UNREACHABLE : why.code(); // CLOSED would mean the caller's node
+        introductions.answer(call, new Refusal(code, String.valueOf(why.getMessage())));
+    }
+
+    private void invite(Call call, Slot slot) {
+        try {
+            Request request = call.request();
+            Member peer = member(each -> each.id().equals(call.from()))
+                    .orElseThrow(() -> new ClusterException(
+                            Code.UNREACHABLE, "node " + call.from() + " is not in the view of " + runtime));
+            keys.check(peer.id(), request.key());
+            Identity own = keys.own();
+            StreamAddresses.Place place = addresses.toAccept(request.link(), call.links());
+            StreamPort open = port;
+            if (open == null) throw notServed(request.name());
+            List<InetAddress> current = new ArrayList<>(addresses.all());
+            current.add(place.address());
+            open.retain(current);
+            InetSocketAddress address = open.listen(place.address());
+            String ticket = open.issue(new Invited(call, peer, own, slot));
+            introductions.answer(
+                    call, new Invitation(address, place.link(), Fingerprint.ofKey(own.certificate()), ticket));
+        } catch (IOException | RuntimeException | Error failure) {
+            slot.free();
+            refuse(call, failure);
+        }
+    }
+
+    private final class Invited implements StreamPort.Guest {
+        private final Call call;
+        private final Member peer;
+        private final Identity own;
+        private final Slot slot;
+
+        Invited(Call call, Member peer, Identity own, Slot slot) {
+            this.call = call;
+            this.peer = peer;
+            this.own = own;
+            this.slot = slot;
+        }
+
+        @Override
+        public void missed() {
+            slot.free();
+        }
+
+        @Override
+        public void arrived(SocketChannel socket) {
+            try {
+                threads.named("stream-" + call.request().name()).execute(() -> accept(socket));
+            } catch (OutOfMemoryError noThread) {
+                slot.free();
+                TlsChannel.closeQuietly(socket);
+                throw noThread;
+            }
+        }
+
+        private void accept(SocketChannel socket) {
+            String name = call.request().name();
+            FramedStream stream = null;
+            try {
+                TlsChannel tls = TlsChannel.accept(socket, own, call.request().key(), System.nanoTime() + OPEN_NANOS);
+                stream = begin(tls, peer, call.presence(), name, slot);
+            } catch (IOException | ClusterException failed) {
+                counters.failedHandshakes.increment();
+                LOG.debug("{} did not accept the stream {} of {}", runtime, name, peer, failed);
+                return;
+            } finally {
+                if (stream == null) slot.free();
+            }
+            counters.accepted.increment();
+            handle(stream, name);
+        }
+    }
+
+    private void handle(FramedStream stream, String name) {
+        try {
+            StreamHandler handler = handlers.get(name);
+            if (handler == null) throw new IOException(notServed(name).getMessage());
+            handler.handle(stream);
+            stream.output().close();
+        } catch (Throwable thrown) {
+            if (stream.isIntact()) LOG.warn("{}: the handler of {} failed", runtime, stream, thrown);
+            else LOG.debug("{}: {} has ended early", runtime, stream, thrown);
+            stream.abort(thrown.toString());
+        } finally {
+            stream.close();
+        }
+    }
+}
