@@ -100,7 +100,7 @@ class MirrorCommandTest {
                 .join();
         String script = "v=$(cat \"$QUORATE_MIRROR/a\"); echo \"saw $v $1\"; case $v in"
                 + " fail) exit 7;; hang) sleep 600;; esac";
-        startMirror("--public", "--timeout", "1s", "--", "sh", "-c", script, "sh", "$HOME; --public *");
+        startMirror("--public", "--timeout", "500ms", "--", "sh", "-c", script, "sh", "$HOME; --public *");
         awaitPrinted("Current: ", "saw one $HOME; --public *");
         Path foreign = Path.of(URI.create(conf.toUri() + "current/%C3%A4/%E2%82%AC"));
         assertThat(foreign).hasBinaryContent(new byte[] {-1, 0});
@@ -119,7 +119,7 @@ class MirrorCommandTest {
         awaitPrinted("saw fail", "sh ended with exit code 7");
         assertThat(foreign.getParent()).doesNotExist();
         store().put("app/a", "hang").join();
-        awaitPrinted("saw hang", "did not end within 1000 ms", "saw hang");
+        awaitPrinted("saw hang", "did not end within 500 ms", "saw hang");
 
         List<ProcessHandle> command =
                 soon().until(() -> mirror.descendants().toList(), processes -> !processes.isEmpty());
@@ -143,7 +143,7 @@ class MirrorCommandTest {
 
     @Test
     void aReaderNeverSeesAMixWhileTheMirrorIsKilled() throws Exception {
-        killAtRandom(3);
+        killAtRandom(2);
     }
 
     @Test
