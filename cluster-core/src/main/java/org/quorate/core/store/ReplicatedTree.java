@@ -106,6 +106,7 @@ final class ReplicatedTree implements StateMachine {
                 ? table.apply(position, request.timeMillis(), command)
                 : table.applyBounded(position, request.timeMillis(), command, tree);
         storeLeases(request.timeMillis(), request.writer().value());
+        if (command instanceof LeaseCommand.Release release) release.decision().ifPresent(leases::note);
         if (leases.decided(ticket, refusal)) return;
         refusal.ifPresentOrElse(why -> requests.refused(ticket, why), () -> requests.done(ticket, tree));
     }

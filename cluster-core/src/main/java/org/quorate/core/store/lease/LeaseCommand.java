@@ -1,5 +1,6 @@
 package org.quorate.core.store.lease;
 
+import java.util.Optional;
 import org.quorate.SingletonOptions;
 import org.quorate.core.store.replica.ViewId;
 
@@ -19,7 +20,19 @@ public sealed interface LeaseCommand {
     record Started(Claim.Id id) implements LeaseCommand {}
 
     /** Removes a request, waiting or held. {@code failure} says why a service gives up; otherwise it is empty. */
-    record Release(Claim.Id id, String failure) implements LeaseCommand {}
+    record Release(Claim.Id id, String failure) implements LeaseCommand {
+        /** Returns the decision of a hand-over. It names no request, so it leaves the table as it is in each release. */
+        static Release ofAttempt(long session, long attempt) {
+            return new Release(new Claim.Id(session, -attempt), "");
+        }
+
+        /** Returns the decision that this command records; empty if it releases a request. */
+        public Optional<HandoverInput> decision() {
+            return id.number() < 0
+                    ? Optional.of(new HandoverInput.HandedOver(id.session(), -id.number()))
+                    : Optional.empty();
+        }
+    }
 
     /** Ends a session, unless it was in an epoch after {@code lastEpoch}. */
     record End(long session, ViewId lastEpoch) implements LeaseCommand {}

@@ -8,7 +8,21 @@ import org.quorate.LeaseHolder;
 import org.quorate.NodeId;
 
 /** What the {@link LeaseEngine} asks its host to do, in order. */
-public sealed interface LeaseEffect {
+public sealed interface LeaseEffect
+        permits HandoverEffect,
+                LeaseEffect.Submit,
+                LeaseEffect.Renewed,
+                LeaseEffect.Granted,
+                LeaseEffect.Queued,
+                LeaseEffect.Refused,
+                LeaseEffect.MustMove,
+                LeaseEffect.Lost,
+                LeaseEffect.Gone,
+                LeaseEffect.Holders,
+                LeaseEffect.Fenced,
+                LeaseEffect.Retimed,
+                LeaseEffect.Reserved,
+                LeaseEffect.Closed {
     /** Appends a command to the log, and answers with {@link LeaseInput.Decided}. Tickets are negative. */
     record Submit(long ticket, LeaseCommand command) implements LeaseEffect {}
 

@@ -39,6 +39,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     private final Outbox outbox = new Outbox();
     private final Timers timers = new Timers(outbox);
     private final OwnClaims claims;
+    private final Handovers handovers;
 
     private ClusterConfig config;
     private LeaseTimes times;
@@ -75,10 +76,16 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
      * @param leaseTime empty for the default
      */
     public LeaseEngine(NodeId self, long session, ClusterConfig config, Optional<Duration> leaseTime) {
-        this(self, session, config, leaseTime, new Contacts());
+        this(self, session, config, leaseTime, new Contacts(), new Arrivals(session));
     }
 
-    LeaseEngine(NodeId self, long session, ClusterConfig config, Optional<Duration> leaseTime, Contacts contacts) {
+    LeaseEngine(
+            NodeId self,
+            long session,
+            ClusterConfig config,
+            Optional<Duration> leaseTime,
+            Contacts contacts,
+            Arrivals arrivals) {
         this.self = self;
         this.id = session;
         this.leaseTime = leaseTime;
@@ -86,6 +93,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         this.config = config;
         times = LeaseTimes.of(config, leaseTime);
         claims = new OwnClaims(session, outbox);
+        handovers = new Handovers(session, claims, outbox, arrivals);
     }
 
     /** Reads the table of a tree. */
@@ -124,12 +132,14 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     public void step(long nowNanos, LeaseInput input, Effects<LeaseEffect> out) {
         hasNews = true;
         expire(nowNanos, out);
+        if (!(input instanceof LeaseInput.Token || input instanceof LeaseInput.Changed)) handovers.review();
         if (input instanceof LeaseInput.Token token) contacts.tokenAccepted(token.atNanos());
         else if (input instanceof LeaseInput.Changed changed) onChanged(changed.change(), out);
         else if (input instanceof LeaseInput.Decided decided) outbox.decided(decided);
         else if (input instanceof LeaseInput.Acquire asked) onAcquire(asked, out);
         else if (input instanceof LeaseInput.Release release) claims.release(release.number(), release.failure(), out);
         else if (input instanceof LeaseInput.Started started) claims.started(started.number());
+        else if (input instanceof HandoverInput event) handovers.step(nowNanos, event, out);
         else if (input instanceof LeaseInput.Standing standing) onStanding(standing, out);
         else if (input instanceof LeaseInput.Configured now) onConfigured(now.config(), out);
         else if (input instanceof LeaseInput.Reserve reserve)
@@ -180,6 +190,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         Optional<String> problem = times.problem(asked.options());
         if (problem.isEmpty()) {
             claims.add(asked);
+            handovers.add(asked);
             return;
         }
         out.add(new LeaseEffect.Refused(asked.number(), Code.CONFIGURATION_INVALID, problem.get()));
@@ -188,6 +199,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
 
     private void onChanged(LeaseChange change, Effects<LeaseEffect> out) {
         claims.changed(change.claims(), table.records, out);
+        handovers.tableChanged(table.records, false, out);
         out.add(new LeaseEffect.Holders(change.holders(), false));
         for (NodeId each : change.fenced()) if (!each.equals(self)) out.add(new LeaseEffect.Fenced(each));
     }
@@ -198,6 +210,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         // A replica that was reset is empty until it has caught up. Its leases still exclude all others.
         if (loaded.records.lastToken() == 0) claims.checkAllLater();
         else claims.allChanged(loaded.records, out);
+        handovers.tableChanged(loaded.records, true, out);
         Map<String, Optional<LeaseHolder>> holders = new TreeMap<>();
         for (Claim each : loaded.records.holders())
             holders.put(each.name(), Optional.of(loaded.records.describe(each)));
@@ -218,7 +231,8 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     @Override
     public long deadlineNanos() {
         if (hasNews) return 0;
-        return Math.min(Math.min(expiryNanos, resetNanos), mayAct() ? timers.deadlineNanos() : NEVER);
+        long own = Math.min(Math.min(expiryNanos, resetNanos), handovers.deadlineNanos());
+        return Math.min(own, mayAct() ? timers.deadlineNanos() : NEVER);
     }
 
     @Override
@@ -234,9 +248,13 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
         if (mayAct()) {
             if (!isClosing) open(nowNanos, own, out);
             claims.reconcile(table.records, config.nodes().size(), out);
-            if (isRenewed && expiryNanos != NEVER) claims.grant(table.records, times, expiryNanos - nowNanos, out);
+            if (isRenewed && expiryNanos != NEVER && claims.hasUnrenewed()) {
+                claims.grant(table.records, times, expiryNanos - nowNanos, out);
+                handovers.review();
+            }
             watchTable(nowNanos, out);
         }
+        handovers.tick(nowNanos, table.records, isServing, isQuorate, out);
         if (isClosing && (outbox.isEmpty() || !isQuorate)) out.add(new LeaseEffect.Closed());
     }
 
@@ -318,6 +336,7 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
                             isDead(each) ? nowNanos : contacts.expiryNanos(each));
             timers.set(nowNanos, ends, timed);
             claims.findMoves(report(), out);
+            handovers.review();
         }
         timers.fire(nowNanos, out);
     }

@@ -11,7 +11,23 @@ import org.quorate.core.store.replica.ViewId;
 import org.quorate.core.store.tree.Outcome;
 
 /** An event that the {@link LeaseEngine} handles. */
-public sealed interface LeaseInput {
+public sealed interface LeaseInput
+        permits HandoverInput,
+                LeaseInput.Token,
+                LeaseInput.Joined,
+                LeaseInput.View,
+                LeaseInput.OrderEnded,
+                LeaseInput.Left,
+                LeaseInput.Standing,
+                LeaseInput.Configured,
+                LeaseInput.Loaded,
+                LeaseInput.Changed,
+                LeaseInput.Decided,
+                LeaseInput.Acquire,
+                LeaseInput.Started,
+                LeaseInput.Release,
+                LeaseInput.Reserve,
+                LeaseInput.Close {
     /** The token of an operational ring was accepted. */
     record Token(long atNanos) implements LeaseInput {}
 
@@ -50,9 +66,22 @@ public sealed interface LeaseInput {
      * @param options of the lease
      * @param isTry whether it is refused with {@code REFUSED} if the lock is held
      * @param service present if this is an offer to run a service
+     * @param isMovable whether that service takes its state along
      */
-    record Acquire(long number, String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service)
-            implements LeaseInput {}
+    record Acquire(
+            long number,
+            String name,
+            LockOptions options,
+            boolean isTry,
+            Optional<SingletonOptions> service,
+            boolean isMovable)
+            implements LeaseInput {
+        /** Asks for a lock, or offers a service that moves without its state. */
+        public Acquire(
+                long number, String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service) {
+            this(number, name, options, isTry, service, false);
+        }
+    }
 
     /** The service of this request has started. */
     record Started(long number) implements LeaseInput {}

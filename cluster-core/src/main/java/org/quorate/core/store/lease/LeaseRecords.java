@@ -160,6 +160,12 @@ final class LeaseRecords {
         return services.get(name);
     }
 
+    /** Returns the session to which a service moves; 0 if it stays or is unknown. */
+    long target(String name) {
+        Service service = services.get(name);
+        return service == null ? 0 : service.target();
+    }
+
     void put(Controls changed) {
         controls = changed;
         write(CONTROLS, new Writer().controls(changed));

@@ -88,8 +88,7 @@ public final class LeaseReport {
     }
 
     boolean isMoving(String name) {
-        Service service = records.service(name);
-        return service != null && service.target() != 0;
+        return records.target(name) != 0;
     }
 
     /** Returns the longest lease time of a present session; 0 if there is none. */

@@ -30,6 +30,9 @@ final class OwnClaims {
         /** Whether its lease has expired, but its holder may run until the watchdog resets the host. */
         boolean awaitsReset;
 
+        /** Whether its release has to wait for the decision of a hand-over. */
+        boolean isHeldBack;
+
         boolean wasSent;
         boolean wasQueued;
         boolean isUnderWay;
@@ -59,7 +62,9 @@ final class OwnClaims {
     /** Those that hold their lock in the table, but need a renewal before the application gets it. */
     private final Set<Request> unrenewed = new LinkedHashSet<>();
 
+    /** Those that stop when they have to move. {@link Departures} has the movable ones. */
     private final Set<Request> runningServices = new LinkedHashSet<>();
+
     private int servicesUnderWay;
 
     OwnClaims(long session, Outbox outbox) {
@@ -77,6 +82,25 @@ final class OwnClaims {
 
     boolean haveAllEnded() {
         return requests.values().stream().allMatch(each -> each.hasEnded && !each.awaitsReset);
+    }
+
+    /** Whether a request waits or has its lease. */
+    boolean isOpen(long number) {
+        Request request = requests.get(number);
+        return request != null && !request.hasEnded;
+    }
+
+    /** Returns the token of a request that has its lease; otherwise 0. */
+    long token(long number) {
+        Request request = requests.get(number);
+        return request != null && request.isHeld() ? request.token : 0;
+    }
+
+    void holdBack(long number, boolean isHeldBack) {
+        Request request = requests.get(number);
+        if (request == null) return;
+        request.isHeldBack = isHeldBack;
+        if (request.hasEnded) unchecked.add(request);
     }
 
     void add(LeaseInput.Acquire asked) {
@@ -190,7 +214,8 @@ final class OwnClaims {
             if (request.hasEnded || request.refusal.isPresent()) forget(request, out);
             else submit(request, command(request, listedNodes), out);
         } else if (request.hasEnded) {
-            if (!request.awaitsReset) submit(request, new LeaseCommand.Release(claim.id(), request.failure), out);
+            if (!request.awaitsReset && !request.isHeldBack)
+                submit(request, new LeaseCommand.Release(claim.id(), request.failure), out);
         } else if (claim.isHeld() && request.token == 0) {
             unrenewed.add(request);
         } else if (claim.isHeld() && claim.sinceMillis() == 0 && request.hasStarted) {
@@ -198,9 +223,13 @@ final class OwnClaims {
         }
     }
 
+    /** Whether a request waits for {@link #grant}. */
+    boolean hasUnrenewed() {
+        return !unrenewed.isEmpty();
+    }
+
     /** Passes granted locks to the application, unless it would have to stop at once. */
     void grant(LeaseRecords records, LeaseTimes times, long remainingNanos, Effects<LeaseEffect> out) {
-        if (unrenewed.isEmpty()) return;
         for (Request each : List.copyOf(unrenewed)) {
             if (remainingNanos <= times.stopNanos(each.asked.options())) continue;
             unrenewed.remove(each);
@@ -209,7 +238,8 @@ final class OwnClaims {
             each.token = claim.token();
             unchecked.add(each);
             out.add(new LeaseEffect.Granted(each.number(), claim.token(), times));
-            if (each.asked.service().isPresent()) runningServices.add(each);
+            if (each.asked.service().isEmpty() || each.asked.isMovable()) continue;
+            runningServices.add(each);
             findMove(each, new LeaseReport(records), out);
         }
     }

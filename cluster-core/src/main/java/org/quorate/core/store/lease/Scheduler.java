@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.quorate.SingletonOptions;
 import org.quorate.core.store.lease.LeaseCommand.Delay;
 import org.quorate.core.store.lease.LeaseCommand.Due;
@@ -152,7 +153,13 @@ final class Scheduler {
 
     /** Returns the best session that can run all of these services. */
     private Optional<Session> best(Set<String> group) {
+        return best(group, any -> true);
+    }
+
+    /** Same, among the sessions with these ids. */
+    Optional<Session> best(Set<String> group, LongPredicate ids) {
         return records.sessions().stream()
+                .filter(session -> ids.test(session.id()))
                 .filter(session ->
                         group.stream().allMatch(name -> obstacle(name, session).isEmpty()))
                 .min(Comparator.<Session>comparingInt(session -> rank(group, session))

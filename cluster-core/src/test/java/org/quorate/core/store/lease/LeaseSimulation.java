@@ -60,7 +60,8 @@ final class LeaseSimulation {
         kinds.remove(FaultPlan.Kind.REPLAY); // the transport's business
         FaultPlan.draw(random, kinds, world.nodes, 1, FAULT_NANOS, 600 * MILLI, LinkQuality.LAN.withDelay(MILLI, MILLI))
                 .schedule(simulation, world.network, world.nodes, world.cluster);
-        simulation.after(SECOND + random.nextLong(SECOND), this::incident);
+        simulation.after(
+                SECOND + random.nextLong(SECOND), new Incidents(world, random, "a", losesStore, FAULT_NANOS)::incident);
         simulation.runTo(FAULT_NANOS);
         world.stores.calm();
         world.await("one ring", 10 * SECOND, world.cluster::isTogether);
@@ -136,51 +137,6 @@ final class LeaseSimulation {
     }
 
     // the faults
-
-    /** Lets one fault follow another, often that of a holder, and often without a moment of peace in between. */
-    private void incident() {
-        if (!isFaulty()) return;
-        int node = oneIn(2) && world.holder("a") != 0 ? world.holder("a") : anyNode();
-        long nanos = random.nextLong(4 * SECOND);
-        Runnable end = begin(node, nanos);
-        simulation.after(nanos, end);
-        simulation.after(nanos + (oneIn(2) ? 0 : random.nextLong(SECOND)), this::incident);
-    }
-
-    private Runnable begin(int node, long nanos) {
-        int kind = random.nextInt(10);
-        if (losesStore && kind < 5) {
-            world.nodes.forEach(world.cluster::crash);
-            world.stores.loseAllDisks();
-            return () -> world.nodes.forEach(world.cluster::restart);
-        }
-        if (kind == 0) {
-            world.cluster.kill(node);
-            return () -> world.cluster.restart(node);
-        }
-        if (kind <= 2) return pause(node);
-        int other = anyNode();
-        if (kind == 3) world.stores.hangDisk(other, nanos);
-        if (kind == 4) {
-            world.cluster.crash(other);
-            world.cluster.restart(other);
-        }
-        return world.isolate(node);
-    }
-
-    /** The token waits in the socket of a paused process, which is cut off when it continues. */
-    private Runnable pause(int node) {
-        world.cluster.freeze(node);
-        simulation.after(random.nextLong(SECOND), () -> {
-            if (!isFaulty() || oneIn(3)) return;
-            world.isolate(node);
-            world.cluster.thaw(node);
-        });
-        return () -> {
-            world.cluster.thaw(node);
-            world.network.mendAll();
-        };
-    }
 
     /** Holds the end of a session back while its node returns. */
     private void delayEnd(int node, LeaseCommand command) {

@@ -55,7 +55,9 @@ class LeaseSimulationTest {
 
     @ParameterizedTest
     @Tag("long")
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @EnumSource(
+            mode = EnumSource.Mode.MATCH_NONE,
+            names = {"NONE", "HANDOVER_.*"})
     void findsThePlantedFault(PlantedFault fault) {
         assertThatThrownBy(() -> {
                     for (long seed = 1; seed <= 3000; seed++) new LeaseSimulation(seed, fault).run();

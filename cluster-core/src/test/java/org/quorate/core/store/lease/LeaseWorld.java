@@ -240,12 +240,15 @@ final class LeaseWorld implements SimulatedStores.Holders {
         final int node;
         final Function<LeaseCommand, CompletableFuture<?>> operator;
         final SortedMap<Long, Request> requests = new TreeMap<>();
+        final long session = lastSession;
         private final ReplicaGroup group;
         private final LeaseDriver driver;
         private long untilNanos;
         private long lastNumber;
         /** How much longer than its leases last the others wait, as the engine has confirmed. */
         long reserveNanos;
+
+        Consumer<HandoverEffect> onHandover = effect -> {};
 
         App(int node, ReplicaGroup group, LeaseDriver driver, Function<LeaseCommand, CompletableFuture<?>> operator) {
             this.node = node;
@@ -293,14 +296,23 @@ final class LeaseWorld implements SimulatedStores.Holders {
             service.release(failure);
         }
 
+        Request offerMovable(String name, SingletonOptions options) {
+            return request(
+                    new LeaseInput.Acquire(++lastNumber, name, options.lock(), false, Optional.of(options), true));
+        }
+
         private Request request(String name, LockOptions options, Optional<SingletonOptions> service) {
-            Request request = new Request(this, new LeaseInput.Acquire(++lastNumber, name, options, false, service));
-            requests.put(lastNumber, request);
+            return request(new LeaseInput.Acquire(++lastNumber, name, options, false, service));
+        }
+
+        private Request request(LeaseInput.Acquire asked) {
+            Request request = new Request(this, asked);
+            requests.put(asked.number(), request);
             submit(request.asked);
             return request;
         }
 
-        private void submit(LeaseInput input) {
+        void submit(LeaseInput input) {
             group.loop().execute(() -> driver.accept(input));
         }
 
@@ -310,6 +322,7 @@ final class LeaseWorld implements SimulatedStores.Holders {
             else if (effect instanceof LeaseEffect.Lost lost) lose(requests.get(lost.number()), lost.why());
             else if (effect instanceof LeaseEffect.MustMove move)
                 requests.get(move.number()).onStop.run();
+            else if (effect instanceof HandoverEffect step) onHandover.accept(step);
             else if (effect instanceof LeaseEffect.Reserved reserved) reserveNanos = reserved.nanos();
             else if (effect instanceof LeaseEffect.Refused why) requests.get(why.number()).refusal = why.message();
             else if (effect instanceof LeaseEffect.Gone gone)

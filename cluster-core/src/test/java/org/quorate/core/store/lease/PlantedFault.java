@@ -42,7 +42,15 @@ enum PlantedFault {
     /** Sessions of absent nodes never end. */
     ENDLESS_PATIENCE,
     /** No rule is changed, but the clocks are 6 % apart. */
-    BAD_CLOCKS;
+    BAD_CLOCKS,
+    /** The source resumes if the stream breaks after its decision. */
+    HANDOVER_RESUMES_AFTER_DECISION,
+    /** The target keeps a decided copy while another node holds the lease. */
+    HANDOVER_IGNORES_HOLDER_BETWEEN,
+    /** The decision travels in the stream. */
+    HANDOVER_DECIDES_OVER_STREAM,
+    /** The target uses each copy that it has confirmed. */
+    HANDOVER_WITHOUT_DECISION;
 
     /** Returns an engine with this fault that reports its commands and the changes of its tables. */
     LeaseEngine engine(
@@ -52,7 +60,19 @@ enum PlantedFault {
             Consumer<LeaseCommand> sent,
             BiConsumer<LeaseRecords, LeaseChange> changed) {
         Contacts contacts = contacts();
-        return new LeaseEngine(node, session, group.config(), Optional.empty(), contacts) {
+        return new LeaseEngine(node, session, group.config(), Optional.empty(), contacts, arrivals(session)) {
+            @Override
+            public void step(long nowNanos, LeaseInput input, Effects<LeaseEffect> out) {
+                if (is(HANDOVER_DECIDES_OVER_STREAM)
+                        && input instanceof HandoverInput.HandedOver decision
+                        && decision.session() != session) {
+                    // MovingCounters passes a decision from the stream with a negative session
+                    super.step(nowNanos, new HandoverInput.HandedOver(-decision.session(), decision.attempt()), out);
+                } else {
+                    super.step(nowNanos, input, out);
+                }
+            }
+
             @Override
             public LeaseTable load(Tree tree) {
                 return table(tree, changed);
@@ -81,6 +101,21 @@ enum PlantedFault {
             @Override
             void expire(long nowNanos, Effects<LeaseEffect> out) {
                 super.expire(nowNanos, is(NO_EXPIRY) ? lost -> {} : out);
+            }
+        };
+    }
+
+    private Arrivals arrivals(long session) {
+        return new Arrivals(session) {
+            @Override
+            void passedBy(Arrival arrival, Effects<LeaseEffect> out) {
+                if (!is(HANDOVER_IGNORES_HOLDER_BETWEEN) || arrival.phase != Phase.DECIDED)
+                    super.passedBy(arrival, out);
+            }
+
+            @Override
+            boolean mayUse(Arrival arrival) {
+                return super.mayUse(arrival) || (is(HANDOVER_WITHOUT_DECISION) && arrival.phase == Phase.COMPLETE);
             }
         };
     }

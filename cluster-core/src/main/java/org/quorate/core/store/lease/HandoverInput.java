@@ -1,0 +1,38 @@
+package org.quorate.core.store.lease;
+
+/**
+ * An event of a service that moves with its state. On the source, an attempt has the number of its
+ * {@link HandoverEffect.Depart}; on the target, an arrival has the number of its {@link Requested}.
+ */
+public sealed interface HandoverInput extends LeaseInput {
+    /** The target has confirmed the last step of an attempt: its request, a copy, or the rest. */
+    record Confirmed(long attempt) implements HandoverInput {}
+
+    /** An attempt cannot go on. If {@code isLasting}, no other attempt with this target will succeed. */
+    record Failed(long attempt, String why, boolean isLasting) implements HandoverInput {}
+
+    /** The service does not run, and will not start under this lease any more. So it moves without a state. */
+    record Stateless(long attempt) implements HandoverInput {}
+
+    /** The host has finished with an attempt, and has resumed the service if it had to. */
+    record Ended(long attempt) implements HandoverInput {}
+
+    /** The holder with this token asks this node to take its state. The host never uses {@code arrival} again. */
+    record Requested(long arrival, String service, long token, long attempt) implements HandoverInput {}
+
+    /** An arrival has the whole state. */
+    record Received(long arrival) implements HandoverInput {}
+
+    /** An arrival has failed before it had the whole state. */
+    record Broken(long arrival, String why) implements HandoverInput {}
+
+    /** An entry of the log has the decision of this attempt. */
+    record HandedOver(long session, long attempt) implements HandoverInput {}
+
+    /**
+     * Moves the service of this request away, or withdraws it if it only waits.
+     *
+     * @param isPatient whether to wait for quorum, and for a node that can take the service
+     */
+    record Drain(long number, boolean isPatient) implements HandoverInput {}
+}

@@ -1,0 +1,75 @@
+package org.quorate.core.store.lease;
+
+import org.quorate.engine.Effects;
+
+/**
+ * The part of the {@link LeaseEngine} that moves services with their state. It changes nothing in the table that a
+ * plain move does not, so nodes without these rules can share the log.
+ */
+final class Handovers {
+    private final long session;
+    private final OwnClaims claims;
+    private final Arrivals arrivals;
+    private final Drains drains;
+    private final Departures departures;
+
+    /** Whether anything but the time has changed for the services. The engine ticks with each token. */
+    private boolean hasNews;
+
+    Handovers(long session, OwnClaims claims, Outbox outbox, Arrivals arrivals) {
+        this.session = session;
+        this.claims = claims;
+        this.arrivals = arrivals;
+        drains = new Drains(session, claims);
+        departures = new Departures(session, claims, outbox, drains);
+    }
+
+    void add(LeaseInput.Acquire asked) {
+        if (asked.isMovable()) departures.add(asked);
+    }
+
+    void step(long nowNanos, HandoverInput input, Effects<LeaseEffect> out) {
+        hasNews = true;
+        if (input instanceof HandoverInput.Confirmed step) departures.confirmed(nowNanos, step.attempt(), out);
+        else if (input instanceof HandoverInput.Failed failed) departures.failed(nowNanos, failed, out);
+        else if (input instanceof HandoverInput.Stateless none) departures.stateless(none.attempt(), out);
+        else if (input instanceof HandoverInput.Ended ended) departures.ended(ended.attempt());
+        else if (input instanceof HandoverInput.Requested asked) arrivals.requested(nowNanos, asked, out);
+        else if (input instanceof HandoverInput.Received all) arrivals.received(all.arrival(), out);
+        else if (input instanceof HandoverInput.Broken broken) arrivals.broken(broken, out);
+        else if (input instanceof HandoverInput.HandedOver decision) handedOver(decision);
+        else if (input instanceof HandoverInput.Drain drain) drains.add(drain);
+        else throw new IllegalArgumentException("unknown input " + input);
+    }
+
+    private void handedOver(HandoverInput.HandedOver decision) {
+        if (decision.session() == session) departures.recorded(decision.attempt());
+        else arrivals.handedOver(decision);
+    }
+
+    void tableChanged(LeaseRecords records, boolean isSnapshot, Effects<LeaseEffect> out) {
+        departures.tableChanged(records, out);
+        arrivals.tableChanged(records, isSnapshot, out);
+    }
+
+    /** The services, this node's requests or its standing have changed. */
+    void review() {
+        hasNews = true;
+    }
+
+    long deadlineNanos() {
+        return Math.min(departures.deadlineNanos(), Math.min(arrivals.deadlineNanos(), drains.deadlineNanos()));
+    }
+
+    void tick(long nowNanos, LeaseRecords records, boolean isServing, boolean isQuorate, Effects<LeaseEffect> out) {
+        if (!hasNews && nowNanos < deadlineNanos()) return;
+        hasNews = false;
+        boolean mayAct = isServing && isQuorate;
+        drains.withdraw(arrivals, isQuorate, out);
+        arrivals.tick(nowNanos, records, claims, departures::has, out);
+        departures.watch(nowNanos, records, mayAct, out);
+        if (!mayAct) return;
+        drains.move(nowNanos, records, departures, out);
+        departures.follow(nowNanos, records, out);
+    }
+}

@@ -1,0 +1,348 @@
+package org.quorate.core.store.lease;
+
+import static org.quorate.core.store.lease.LeaseWorld.MILLI;
+import static org.quorate.core.store.lease.LeaseWorld.check;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.quorate.SingletonOptions;
+import org.quorate.core.store.lease.HandoverEffect.Step;
+import org.quorate.core.store.lease.LeaseWorld.App;
+import org.quorate.core.store.lease.LeaseWorld.Request;
+
+/**
+ * Movable services that count requests, with their hosts and streams, in a {@link LeaseWorld}. Fails as soon as a promise
+ * is broken:
+ *
+ * <ul>
+ *   <li>H1: no two instances of a service answer at once.
+ *   <li>H2: a start with a state has the final count of the instance before it.
+ *   <li>H3: at most four hand-overs leave or reach a node at a time.
+ * </ul>
+ */
+final class MovingCounters {
+    final Map<Integer, Host> hosts = new TreeMap<>();
+
+    /** The instance of each service that has started last. */
+    final Map<String, Instance> newest = new TreeMap<>();
+
+    /** The chance that a stream breaks with a message, or a method throws. */
+    int faultPercent;
+
+    int startsWithState;
+    int startsWithoutState;
+    int failedAttempts;
+
+    private final LeaseWorld world;
+    private final RandomGenerator random;
+    private final PlantedFault fault;
+    private long lastArrival;
+
+    MovingCounters(LeaseWorld world, PlantedFault fault) {
+        this.world = world;
+        this.fault = fault;
+        random = world.simulation.random("counters");
+    }
+
+    private boolean isFaultDue() {
+        return random.nextInt(100) < faultPercent;
+    }
+
+    /** Mostly short, but now and then longer than a commit. */
+    private long work() {
+        return random.nextLong(random.nextInt(5) == 0 ? 200 * MILLI : 3 * MILLI);
+    }
+
+    /** One run of a service. */
+    static final class Instance {
+        final Request lease;
+        long count;
+        boolean isPaused;
+        boolean isClosed;
+
+        Instance(Request lease, long count) {
+            this.lease = lease;
+            this.count = count;
+        }
+
+        boolean answers() {
+            return !isPaused && !isClosed && lease.isValid();
+        }
+    }
+
+    private record Copy(Instance origin, long count) {}
+
+    /** One attempt, with its stream. */
+    private final class Transfer {
+        final Host source;
+        final HandoverEffect.Depart attempt;
+        final @Nullable Instance instance;
+        final long arrival = ++lastArrival;
+
+        @Nullable
+        Host target;
+
+        @Nullable
+        Copy copy;
+
+        boolean isBroken;
+        boolean isDecided;
+        boolean isConfirmed;
+
+        Transfer(Host source, HandoverEffect.Depart attempt) {
+            this.source = source;
+            this.attempt = attempt;
+            instance = source.running.get(attempt.number());
+            target = hosts.get(attempt.target().value());
+        }
+
+        void toTarget(Runnable delivery) {
+            if (target == null) breakOff();
+            else send(target, delivery);
+        }
+
+        void send(Host receiver, Runnable delivery) {
+            boolean isAlive = receiver.app.equals(world.app(receiver.app.node));
+            int other = attempt.target().value();
+            if (!isAlive || !world.network.isOpen(source.app.node, other) || isFaultDue()) breakOff();
+            if (isBroken) return;
+            // the sender notices a receiver that has died or is paused
+            boolean[] wasDelivered = {false};
+            world.simulation.after(1000 * MILLI, () -> {
+                if (!wasDelivered[0]) breakOff();
+            });
+            receiver.app.after(work(), () -> {
+                wasDelivered[0] = true;
+                if (!isBroken) delivery.run();
+            });
+        }
+
+        /** Each end learns of it at its own time. */
+        void breakOff() {
+            if (isBroken) return;
+            isBroken = true;
+            source.app.after(work(), () -> source.broke(this));
+            Host other = target;
+            if (other != null) other.app.after(work(), () -> other.arrivalBroke(this));
+        }
+    }
+
+    /** One process, which acts as the node's real host does. */
+    final class Host {
+        final App app;
+
+        /** By number of the request. */
+        final Map<Long, Instance> running = new TreeMap<>();
+
+        private final Map<String, Request> offers = new TreeMap<>();
+        private final Map<Long, Transfer> leaving = new TreeMap<>();
+        private final Map<Long, Transfer> arriving = new TreeMap<>();
+        private final Map<Long, Transfer> byToken = new TreeMap<>();
+        private final Set<Long> accepted = new HashSet<>();
+        private boolean isDraining;
+
+        Host(App app) {
+            this.app = app;
+            app.onHandover = this::perform;
+            hosts.put(app.node, this);
+        }
+
+        /** Whether nothing is left of any attempt. */
+        boolean isAtRest() {
+            return leaving.isEmpty() && arriving.isEmpty();
+        }
+
+        @Override
+        public String toString() {
+            return "leaving " + leaving.keySet() + ", arriving " + arriving.keySet()
+                    + (isDraining ? ", draining " + app.requests.keySet() : "");
+        }
+
+        void offer(String name, SingletonOptions options) {
+            Request offer = app.offerMovable(name, options);
+            offers.put(name, offer);
+            offer.onGrant = () -> start(offer);
+            offer.onStop = () -> stop(offer);
+        }
+
+        /** Drains the node, and offers its services anew when they have left. */
+        void drain() {
+            if (isDraining) return;
+            isDraining = true;
+            List<Request> drained = new ArrayList<>(offers.values());
+            for (Request each : drained) app.submit(new HandoverInput.Drain(each.asked.number(), true));
+            offerWhenGone(drained);
+        }
+
+        private void offerWhenGone(List<Request> drained) {
+            if (drained.stream().anyMatch(each -> app.requests.containsValue(each))) {
+                app.after(100 * MILLI, () -> offerWhenGone(drained));
+                return;
+            }
+            isDraining = false;
+            for (Request each : drained)
+                offer(each.asked.name(), each.asked.service().orElseThrow());
+        }
+
+        boolean isDraining() {
+            return isDraining;
+        }
+
+        private void start(Request lease) {
+            Transfer arrived = byToken.remove(lease.token);
+            Copy copy = arrived == null ? null : arrived.copy;
+            Instance before = newest.get(lease.asked.name());
+            if (arrived != null) arriving.remove(arrived.arrival);
+            if (copy != null) {
+                check(copy.origin.equals(before), "H2: a state is older than the last instance");
+                check(copy.count == copy.origin.count, "H2: a state lacks requests");
+                startsWithState++;
+            } else if (before != null) {
+                startsWithoutState++;
+            }
+            Instance instance = new Instance(lease, copy == null ? 0 : copy.count);
+            newest.put(lease.asked.name(), instance);
+            running.put(lease.asked.number(), instance);
+            app.submit(new LeaseInput.Started(lease.asked.number()));
+            serve(instance);
+        }
+
+        private void serve(Instance instance) {
+            if (instance.isClosed) return;
+            if (instance.answers()) {
+                check(instance.equals(newest.get(instance.lease.asked.name())), "H1: two instances answer");
+                instance.count++;
+            }
+            app.after(random.nextLong(40 * MILLI), () -> serve(instance));
+        }
+
+        private void stop(Request lease) {
+            lease.onStop = () -> {};
+            Instance instance = running.remove(lease.asked.number());
+            // closing takes its time, in which a service that has resumed by mistake answers
+            app.after(work(), () -> {
+                if (instance != null) instance.isClosed = true;
+                if (!isDraining) offer(lease.asked.name(), lease.asked.service().orElseThrow());
+                lease.release("");
+            });
+        }
+
+        private void perform(HandoverEffect effect) {
+            if (effect instanceof HandoverEffect.Depart attempt) depart(attempt);
+            else if (effect instanceof HandoverEffect.Proceed next) proceed(leaving.get(next.attempt()), next.step());
+            else if (effect instanceof HandoverEffect.Abort abort) abort(abort);
+            else if (effect instanceof HandoverEffect.Accept accept) accept(arriving.get(accept.arrival()));
+            else if (effect instanceof HandoverEffect.Confirm whole) confirm(arriving.get(whole.arrival()));
+            else if (effect instanceof HandoverEffect.Resume resume) resume(resume);
+            else if (effect instanceof HandoverEffect.Cancel cancel) cancel(cancel.arrival());
+            else
+                app.requests
+                        .get(((HandoverEffect.Withdraw) effect).number())
+                        .onStop
+                        .run();
+        }
+
+        // the source
+
+        private void depart(HandoverEffect.Depart attempt) {
+            Transfer transfer = new Transfer(this, attempt);
+            leaving.put(attempt.attempt(), transfer);
+            check(leaving.size() <= Departures.MAX_PARALLEL, "H3: too many leave");
+            transfer.toTarget(() -> transfer.target.requested(transfer));
+        }
+
+        private void proceed(Transfer transfer, Step step) {
+            Instance instance = transfer.instance;
+            if (step == Step.HAND_OVER) {
+                handOver(transfer);
+                return;
+            }
+            if (step == Step.FINISH) instance.isPaused = true;
+            Copy copy = new Copy(instance, instance.count);
+            transfer.toTarget(() -> transfer.target.receive(transfer, copy, step));
+        }
+
+        private void handOver(Transfer transfer) {
+            transfer.isDecided = true;
+            long attempt = transfer.attempt.attempt();
+            if (fault == PlantedFault.HANDOVER_DECIDES_OVER_STREAM)
+                transfer.toTarget(
+                        () -> transfer.target.app.submit(new HandoverInput.HandedOver(-app.session, attempt)));
+            else if (isFaultDue()) transfer.breakOff();
+            end(attempt);
+        }
+
+        private void broke(Transfer transfer) {
+            if (transfer.isDecided && fault == PlantedFault.HANDOVER_RESUMES_AFTER_DECISION)
+                transfer.instance.isPaused = false;
+            app.submit(new HandoverInput.Failed(transfer.attempt.attempt(), "the stream is broken", false));
+        }
+
+        private void abort(HandoverEffect.Abort abort) {
+            Transfer transfer = leaving.get(abort.attempt());
+            if (abort.isFailure()) failedAttempts++;
+            transfer.breakOff();
+            if (transfer.instance != null) transfer.instance.isPaused = false;
+            end(abort.attempt());
+        }
+
+        private void end(long attempt) {
+            leaving.remove(attempt);
+            app.after(work(), () -> app.submit(new HandoverInput.Ended(attempt)));
+        }
+
+        // the target
+
+        private void requested(Transfer transfer) {
+            HandoverEffect.Depart attempt = transfer.attempt;
+            arriving.put(transfer.arrival, transfer);
+            app.submit(new HandoverInput.Requested(
+                    transfer.arrival, attempt.service(), attempt.token(), attempt.attempt()));
+        }
+
+        private void accept(Transfer transfer) {
+            accepted.retainAll(arriving.keySet());
+            accepted.add(transfer.arrival);
+            check(accepted.size() <= Departures.MAX_PARALLEL, "H3: too many arrive");
+            confirm(transfer);
+        }
+
+        private void receive(Transfer transfer, Copy copy, Step step) {
+            transfer.copy = copy;
+            if (step == Step.COPY) {
+                confirm(transfer);
+                return;
+            }
+            transfer.isConfirmed = true;
+            app.submit(new HandoverInput.Received(transfer.arrival));
+        }
+
+        private void confirm(Transfer transfer) {
+            App source = transfer.source.app;
+            transfer.send(
+                    transfer.source, () -> source.submit(new HandoverInput.Confirmed(transfer.attempt.attempt())));
+        }
+
+        private void arrivalBroke(Transfer transfer) {
+            if (!transfer.isConfirmed) app.submit(new HandoverInput.Broken(transfer.arrival, "the stream is broken"));
+        }
+
+        private void resume(HandoverEffect.Resume resume) {
+            accepted.remove(resume.arrival());
+            byToken.put(resume.token(), arriving.get(resume.arrival()));
+        }
+
+        private void cancel(long arrival) {
+            Transfer transfer = arriving.remove(arrival);
+            if (transfer == null) return;
+            byToken.values().remove(transfer);
+            transfer.breakOff();
+        }
+    }
+}
