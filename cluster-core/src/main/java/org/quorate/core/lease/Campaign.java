@@ -1,5 +1,7 @@
 package org.quorate.core.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -168,6 +170,19 @@ final class Campaign {
     /** Ends a campaign that was never started. The others learn from their request that the node has stopped. */
     synchronized void nodeClosed() {
         if (round == null) closed.complete(null);
+    }
+
+    /** Completes on any thread when the last term has ended. */
+    CompletableFuture<Void> closed() {
+        return closed;
+    }
+
+    /** Makes the present request the last one, and returns it. A term goes on until it is told to stop. */
+    synchronized LocalLease finish() {
+        LocalLease last = requireNonNull(round).lease;
+        if (!isClosing) last.mustWithdraw.thenRunAsync(this::close, workers);
+        isClosing = true;
+        return last;
     }
 
     void close() {

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,6 +38,7 @@ import org.quorate.core.runtime.NodeService;
 import org.quorate.core.runtime.NodeState;
 import org.quorate.core.store.LeaseDriver;
 import org.quorate.core.store.StoreService;
+import org.quorate.core.store.lease.HandoverEffect;
 import org.quorate.core.store.lease.LeaseEffect;
 import org.quorate.core.store.lease.LeaseEngine;
 import org.quorate.core.store.lease.LeaseTable;
@@ -52,10 +52,7 @@ public final class LeaseService implements NodeService, LockService {
     /** Prefix of the locks that the nodes use themselves. */
     private static final String INTERNAL = "quorate/";
 
-    private static final int MAX_PARALLEL_STARTS = 4;
     private static final long PAUSE_MILLIS = 1000;
-    private static final Duration HEALTH_PERIOD = Duration.ofSeconds(1);
-    private static final Duration SLOW_START = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(LeaseService.class);
 
     private final NodeRuntime runtime;
@@ -69,10 +66,11 @@ public final class LeaseService implements NodeService, LockService {
     private final ThreadLocks threadLocks;
     private final ServiceNotes notes;
     private final ServiceControl services;
+    private final HandoverHost handovers;
+    private final Singletons singletons;
     /** The newest campaign for each name. */
     private final Map<String, Campaign> campaigns = new ConcurrentHashMap<>();
 
-    private final Semaphore starts = new Semaphore(MAX_PARALLEL_STARTS, true);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** Creates the locks of a node that has not started. They are recorded in {@code store}. */
@@ -89,6 +87,9 @@ public final class LeaseService implements NodeService, LockService {
         notes = new ServiceNotes(runtime.membership(), self, store.forCluster(), driver.loop());
         services =
                 new ServiceControl(self, runtime.membership(), store, queries, workers, notes, settings.isDisposable());
+        handovers = new HandoverHost(
+                new HandoverContext(streams, workers, leases::submit, notes::shareNow, new HandoverContext.Counters()));
+        singletons = new Singletons(leases, handovers, services, holders, settings.drainTime());
         driver.connect(this::perform);
     }
 
@@ -99,6 +100,8 @@ public final class LeaseService implements NodeService, LockService {
         } else if (effect instanceof LeaseEffect.Fenced fenced) {
             LOG.info("node {}: the leases of node {} have ended", self, fenced.node());
             holders.fenced(fenced.node());
+        } else if (effect instanceof HandoverEffect step && !(step instanceof HandoverEffect.Withdraw)) {
+            handovers.perform(step);
         } else {
             leases.perform(effect);
         }
@@ -146,7 +149,7 @@ public final class LeaseService implements NodeService, LockService {
     @Override
     public Registration addFenceListener(FenceListener listener) {
         Registration others = holders.onFenced(listener::onNodeFenced);
-        Campaign own = campaign(INTERNAL + UUID.randomUUID(), LockOptions.DEFAULT, Optional.empty());
+        Campaign own = campaign(INTERNAL + UUID.randomUUID(), LockOptions.DEFAULT);
         AtomicBoolean isRemoved = new AtomicBoolean();
         own.start((lease, stop) -> {
             call(listener::onMayAct);
@@ -180,12 +183,12 @@ public final class LeaseService implements NodeService, LockService {
                         .toList())));
     }
 
-    private Campaign campaign(String name, LockOptions options, Optional<SingletonOptions> service) {
-        Campaign campaign = new Campaign(
-                () -> leases.request(name, options, false, service),
-                workers,
-                () -> OwnThread.await(closed, PAUSE_MILLIS),
-                service.isPresent() ? notes.newSlot() : note -> {});
+    private Campaign campaign(String name, LockOptions options) {
+        return campaign(name, () -> leases.request(name, options, false, Optional.empty()), note -> {});
+    }
+
+    private Campaign campaign(String name, Supplier<LocalLease> requests, Consumer<Optional<ServiceNote>> note) {
+        Campaign campaign = new Campaign(requests, workers, () -> OwnThread.await(closed, PAUSE_MILLIS), note);
         // an application that answers a rejection with a new attempt must not pile up campaigns
         campaign.onStart(() -> {
             Campaign former = campaigns.put(name, campaign);
@@ -197,42 +200,29 @@ public final class LeaseService implements NodeService, LockService {
 
     /** See {@link org.quorate.ClusterManager#election}. */
     public LeaderElection election(String name, LockOptions options) {
-        return new Election(name, campaign(checked(name), requireNonNull(options), Optional.empty()), holders, closed);
+        return new Election(name, campaign(checked(name), requireNonNull(options)), holders, closed);
     }
 
     /** See {@link org.quorate.ClusterManager#singleton}. */
     public SingletonService singleton(String name, SingletonOptions options, SingletonTask task) {
-        Campaign campaign = campaign(checked(name), options.lock(), Optional.of(options));
-        campaign.start(new ServiceRunner(
-                requireNonNull(task),
-                options.restarts(),
-                starts,
-                workers,
-                leases::started,
-                notes.newSlot(),
-                SLOW_START,
-                HEALTH_PERIOD));
-        return new SingletonService() {
-            @Override
-            public Optional<LeaseHolder> holder() {
-                return holders.of(name);
-            }
+        checked(name);
+        return singletons.offer(
+                name, options, requireNonNull(task), requests -> campaign(name, requests, notes.newSlot()));
+    }
 
-            @Override
-            public CompletableFuture<Void> moveTo(String target) {
-                return services.move(name, target);
-            }
+    /** See {@link org.quorate.ClusterManager#drain}. */
+    public CompletableFuture<List<String>> drain(Duration timeout) {
+        return singletons.drain(LeaseSettings.checkedDrainTime(timeout));
+    }
 
-            @Override
-            public CompletableFuture<Void> whenClosed() {
-                return campaign.whenClosed();
-            }
+    /** Whether {@link #drainBeforeClose} has anything to do. */
+    public boolean offersMovableService() {
+        return singletons.offersMovable();
+    }
 
-            @Override
-            public void close() {
-                campaign.close();
-            }
-        };
+    /** Hands the movable services over. Blocks for up to the drain time. Several threads may call this. */
+    public void drainBeforeClose() {
+        singletons.drainBeforeClose();
     }
 
     /** See {@link org.quorate.ClusterManager#services}. */
@@ -245,6 +235,7 @@ public final class LeaseService implements NodeService, LockService {
         Map<String, Long> counters = new TreeMap<>();
         LeaseEngine engine = driver.engine();
         leases.count(counters);
+        handovers.count(counters);
         counters.put(
                 "leases.renewal-age-millis.now",
                 engine.renewalAge(driver.loop().nowNanos())
@@ -281,6 +272,7 @@ public final class LeaseService implements NodeService, LockService {
      * long. Several threads may call this.
      */
     public void stopHolders() {
+        handovers.close();
         leases.stopHolders(stopped());
     }
 
@@ -292,6 +284,7 @@ public final class LeaseService implements NodeService, LockService {
     @Override
     public void close() {
         ClusterException why = stopped();
+        handovers.close();
         leases.close(why, runtime.state() == NodeState.MEMBER);
         queries.stop(why);
         closed.complete(null);

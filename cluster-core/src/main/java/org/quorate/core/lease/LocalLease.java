@@ -37,6 +37,9 @@ final class LocalLease implements Lease {
     /** Completes when the service has to move. */
     final CompletableFuture<Void> mustMove = new CompletableFuture<>();
 
+    /** Completes when a drain gives the request up. */
+    final CompletableFuture<Void> mustWithdraw = new CompletableFuture<>();
+
     final CompletableFuture<LeaseEnd> ended = new CompletableFuture<>();
     /** Completes when the holder has stopped, with the failure of its service or an empty text. */
     final CompletableFuture<String> closed = new CompletableFuture<>();

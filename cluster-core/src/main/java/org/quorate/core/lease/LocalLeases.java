@@ -24,6 +24,7 @@ import org.quorate.SingletonOptions;
 import org.quorate.core.runtime.jfr.FlightLog;
 import org.quorate.core.store.LeaseDriver;
 import org.quorate.core.store.StoreService;
+import org.quorate.core.store.lease.HandoverEffect;
 import org.quorate.core.store.lease.LeaseEffect;
 import org.quorate.core.store.lease.LeaseInput;
 import org.quorate.core.store.lease.LeaseTable;
@@ -78,10 +79,20 @@ final class LocalLeases implements LocalLease.Owner {
     }
 
     /** Asks for a lock; see {@link LeaseInput.Acquire}. */
-    synchronized LocalLease request(
-            String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service) {
+    LocalLease request(String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service) {
+        return request(name, options, isTry, service, false);
+    }
+
+    /** Offers a service that moves with its state. */
+    LocalLease offerMovable(String name, SingletonOptions options) {
+        return request(name, options.lock(), false, Optional.of(options), true);
+    }
+
+    private synchronized LocalLease request(
+            String name, LockOptions options, boolean isTry, Optional<SingletonOptions> service, boolean isMovable) {
         long number = ++lastNumber;
-        LocalLease lease = new LocalLease(new LeaseInput.Acquire(number, name, options, isTry, service), this, workers);
+        LocalLease lease =
+                new LocalLease(new LeaseInput.Acquire(number, name, options, isTry, service, isMovable), this, workers);
         if (stopped != null || requests.size() >= LeaseTable.MAX_CLAIMS) {
             lease.granted.completeExceptionally(
                     stopped != null
@@ -90,10 +101,12 @@ final class LocalLeases implements LocalLease.Owner {
                                     Code.QUEUE_FULL,
                                     "this node already has " + LeaseTable.MAX_CLAIMS
                                             + " requests for locks; close some of them"));
+            lease.gone.complete(null);
             return lease;
         }
         if (isDisposable && options.lastResort() == LockOptions.LastResort.WATCHDOG) {
             lease.granted.completeExceptionally(LeaseSettings.tooLong("the last resort WATCHDOG"));
+            lease.gone.complete(null);
             return lease;
         }
         requests.put(number, lease);
@@ -115,7 +128,8 @@ final class LocalLeases implements LocalLease.Owner {
         submit(new LeaseInput.Started(lease.asked.number()));
     }
 
-    private void submit(LeaseInput input) {
+    /** Passes an input to the engine. */
+    void submit(LeaseInput input) {
         driver.loop().execute(() -> driver.accept(input));
     }
 
@@ -178,6 +192,8 @@ final class LocalLeases implements LocalLease.Owner {
             LocalLease lease = lease(move.number());
             flight.leaseChanged(lease.name(), lease.fencingToken(), "MUST_MOVE");
             lease.mustMove.complete(null);
+        } else if (effect instanceof HandoverEffect.Withdraw drained) {
+            lease(drained.number()).mustWithdraw.complete(null);
         } else if (effect instanceof LeaseEffect.Reserved reserved) {
             watchdog.reserved(Duration.ofNanos(reserved.nanos()));
         } else if (effect instanceof LeaseEffect.Retimed changed) {

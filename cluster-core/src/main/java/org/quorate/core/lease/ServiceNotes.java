@@ -69,6 +69,11 @@ final class ServiceNotes {
         };
     }
 
+    /** Shares the notes without the usual delay. */
+    void shareNow() {
+        loop.execute(this::share);
+    }
+
     private void schedule() {
         if (isScheduled.getAndSet(true)) return;
         loop.execute(() -> {
@@ -129,7 +134,7 @@ final class ServiceNotes {
                         .filter(it -> it.fencingToken() == note.token())
                         .isPresent();
         if (note.isOfferUnderWay() || (note.token() != 0 && !isOfHolder)) return known;
-        return isOfHolder && known.state() != State.MOVING
+        return isOfHolder && (known.state() != State.MOVING || note.state() == State.MOVING)
                 ? new Service(known.name(), note.state(), known.holder(), message)
                 : new Service(known.name(), known.state(), known.holder(), known.message() + "; " + message);
     }

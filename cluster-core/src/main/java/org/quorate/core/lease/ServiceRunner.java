@@ -95,13 +95,15 @@ record ServiceRunner(
     }
 
     private AutoCloseable start(LocalLease lease) throws Exception {
-        if (!starts.tryAcquire(0, TimeUnit.SECONDS)) { // unlike tryAcquire(), this keeps the order
+        // a service that arrives with its state is paused, so it does not wait for others
+        boolean needsTurn = !(task instanceof MovableService movable && movable.isResuming(lease));
+        if (needsTurn && !starts.tryAcquire(0, TimeUnit.SECONDS)) { // unlike tryAcquire(), this keeps the order
             note(lease, "it waits for its turn, because other services are starting");
             starts.acquire();
             note.accept(Optional.empty());
         }
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        turn.thenRun(starts::release);
+        if (needsTurn) turn.thenRun(starts::release);
         CompletableFuture<Void> returned = new CompletableFuture<>();
         try {
             if (!lease.isValid()) throw new ClusterException(Code.LEASE_LOST, lease + " has ended");

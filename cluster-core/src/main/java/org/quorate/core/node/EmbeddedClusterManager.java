@@ -1,6 +1,7 @@
 package org.quorate.core.node;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -179,6 +180,11 @@ public final class EmbeddedClusterManager implements ClusterManager {
     @Override
     public ServiceAdmin services() {
         return parts.leases().services();
+    }
+
+    @Override
+    public CompletableFuture<List<String>> drain(Duration timeout) {
+        return parts.leases().drain(timeout);
     }
 
     @Override

@@ -51,14 +51,14 @@ public record NodeParts(NodeRuntime runtime, StoreService store, StreamService s
         return runtime.start(services.toArray(NodeService[]::new));
     }
 
-    /** Gives the holders of locks their declared time to stop, and then leaves the ring. */
+    /** Hands movable services over, gives the holders of locks their declared time to stop, and then leaves the ring. */
     @Override
     public void close() {
-        if (runtime.state() == NodeState.MEMBER && leases.hasDeclaredStopTime()) {
+        if (runtime.state() == NodeState.MEMBER && (leases.offersMovableService() || leases.hasDeclaredStopTime())) {
             // the holders may need callbacks to stop
             if (runtime.inCallback() && closeOnOwnThread()) return;
             try {
-                leases.stopHolders();
+                stopHolders();
             } catch (RuntimeException | Error fault) {
                 LOG.warn("node {}: could not release a resource", runtime.id(), fault);
             }
@@ -70,11 +70,16 @@ public record NodeParts(NodeRuntime runtime, StoreService store, StreamService s
     void giveBackLocks() {
         if (runtime.state() != NodeState.MEMBER) return;
         try {
-            if (leases.hasDeclaredStopTime()) leases.stopHolders();
+            stopHolders();
             leases.close();
         } catch (RuntimeException | Error fault) {
             LOG.warn("node {}: could not release a resource", runtime.id(), fault);
         }
+    }
+
+    private void stopHolders() {
+        leases.drainBeforeClose();
+        if (leases.hasDeclaredStopTime()) leases.stopHolders();
     }
 
     private boolean closeOnOwnThread() {

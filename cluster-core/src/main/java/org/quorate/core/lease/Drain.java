@@ -1,0 +1,107 @@
+package org.quorate.core.lease;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.LeaseHolder;
+import org.quorate.core.store.lease.HandoverInput;
+import org.quorate.core.store.lease.LeaseInput;
+import org.quorate.core.system.OwnThread;
+
+/** Takes offers off this node. The engine moves their services; this keeps the time, and finds out what was lost. */
+final class Drain {
+    /** How long the cluster may take to free a lease at the deadline. */
+    private static final long RELEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** One call of {@link org.quorate.ClusterManager#singleton}. */
+    record Offer(String name, Campaign campaign, Optional<MovableService> movable) {}
+
+    /** @param former the instance that had stopped before the drain */
+    private record Leaving(Offer offer, LocalLease lease, MovableService.@Nullable Instance former) {
+        boolean wasHeld() {
+            return lease.fencingToken() != 0;
+        }
+
+        /** Returns the last instance that had a state here during the drain. */
+        Optional<MovableService.Instance> instance() {
+            return offer.movable.flatMap(MovableService::newest).filter(it -> !it.equals(former) && it.hadState());
+        }
+    }
+
+    private final List<Leaving> all;
+    private final long deadlineNanos;
+
+    /** Begins at once; see {@link HandoverInput.Drain}. */
+    Drain(List<Offer> offers, Duration timeout, boolean isPatient, Consumer<LeaseInput> engine) {
+        deadlineNanos = System.nanoTime() + timeout.toNanos();
+        all = offers.stream().map(Drain::leaving).toList();
+        for (Leaving each : all) engine.accept(new HandoverInput.Drain(each.lease.asked.number(), isPatient));
+    }
+
+    private static Leaving leaving(Offer offer) {
+        MovableService.Instance former = offer.movable
+                .flatMap(MovableService::newest)
+                .filter(it -> it.isClosed)
+                .orElse(null);
+        return new Leaving(offer, offer.campaign.finish(), former);
+    }
+
+    /** Waits until the movable services have left, and at the deadline tells the rest to stop. */
+    void awaitMovable() {
+        for (Leaving each : all) if (each.offer.movable.isPresent()) awaitRelease(each, deadlineNanos);
+        stopAll();
+    }
+
+    private void stopAll() {
+        for (Leaving each : all) each.offer.campaign.close();
+    }
+
+    private static void awaitRelease(Leaving leaving, long untilNanos) {
+        await(leaving.offer.campaign.closed(), untilNanos);
+        if (leaving.wasHeld()) await(leaving.lease.gone, untilNanos);
+    }
+
+    /** Waits until all services run elsewhere or have stopped. Returns those that have lost their state. */
+    List<String> awaitAll(Queries queries, Holders holders) {
+        for (Leaving each : all) awaitRelease(each, deadlineNanos);
+        stopAll();
+        long stoppedNanos = System.nanoTime();
+        for (Leaving each : all) awaitRelease(each, stoppedNanos + each.lease.stopNanos() + RELEASE_NANOS);
+        List<String> moved = all.stream()
+                .filter(Leaving::wasHeld)
+                .map(each -> each.offer.name)
+                .toList();
+        Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+        await(
+                queries.readWhen(table -> moved.stream().noneMatch(table::isUnderWay), left, engine -> true),
+                deadlineNanos);
+        return all.stream()
+                .filter(each -> each.instance()
+                        .filter(it -> !isKept(it, holders.of(each.offer.name)))
+                        .isPresent())
+                .map(each -> each.offer.name)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private boolean isKept(MovableService.Instance instance, Optional<LeaseHolder> holder) {
+        MovableService.Attempt last = instance.attempt;
+        if (last == null || !last.decided().getNow(false)) return false;
+        await(last.started(), deadlineNanos);
+        // without a report, the table has to do
+        return last.started()
+                .getNow(Optional.empty())
+                .orElseGet(() -> holder.filter(
+                                it -> it.node().equals(last.target()) || it.fencingToken() == instance.token)
+                        .isPresent());
+    }
+
+    private static void await(Future<?> end, long untilNanos) {
+        boolean unused = OwnThread.await(end, TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime()));
+    }
+}

@@ -1,0 +1,139 @@
+package org.quorate.core.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.core.lease.MovingLab.PATIENT;
+import static org.quorate.core.lease.MovingLab.until;
+
+import java.io.File;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.ServiceStatus.State;
+import org.quorate.testing.TestCluster;
+
+/** Nodes stop, die or are cut off while a service moves with its state. */
+@Timeout(180)
+@Tag("slow")
+class HandoverFaultsTest {
+    /** Leases of these nodes expire within seconds. */
+    private static TestCluster hasty() {
+        return TestCluster.start(
+                3,
+                (number, builder) -> builder.leaseTime(number == 1 ? Duration.ofSeconds(6) : Duration.ofMinutes(10)));
+    }
+
+    @Test
+    void aRollingRestartKeepsTheStateAndTheLastNodeDoesNotWait() {
+        try (TestCluster cluster = TestCluster.start(
+                        3,
+                        (number, builder) ->
+                                builder.leaseTime(Duration.ofMinutes(10)).drainTime(Duration.ofHours(1)));
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            cluster.node(1).close();
+            until(() -> lab.task(2).request() == 2);
+
+            lab.offers.get(1).close();
+            until(() -> lab.task(3).request() == 3);
+
+            cluster.node(3).close();
+            assertThat(lab.task(3).calls).endsWith("continue", "close");
+        }
+    }
+
+    @Test
+    void theServiceResumesIfTheTargetIsLostBeforeTheDecision() {
+        try (TestCluster cluster = MovingLab.steady(3);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            long token = lab.task(1).token;
+            CountDownLatch finish = lab.hold(1, "finish", () -> lab.moveTo(2));
+
+            cluster.partition(2);
+            finish.countDown();
+
+            until(() -> lab.task(1).request() == 2 && lab.status(1).state() == State.RUNNING);
+            assertThat(lab.task(1).token).isEqualTo(token);
+            until(() -> lab.task(2).calls.contains("discard"));
+        }
+    }
+
+    @Test
+    void aCopyThatHangsDoesNotDelayFencing() {
+        try (TestCluster cluster = hasty();
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            CountDownLatch copy = lab.hold(1, "copy", () -> lab.moveTo(2));
+            List<String> atStart = new CopyOnWriteArrayList<>();
+            lab.task(2).on("start", () -> atStart.addAll(lab.task(1).calls));
+
+            cluster.partition(1);
+
+            until(() -> lab.task(2).request() == 1);
+            assertThat(atStart).containsExactly("depart", "copy", "close");
+            assertThat(lab.task(2).calls).containsExactly("arrive", "discard", "start");
+            copy.countDown();
+            cluster.heal();
+            until(() -> lab.status(1).state() == State.RUNNING);
+            assertThat(lab.task(1).calls).doesNotContain("resume");
+        }
+    }
+
+    @Test
+    void theStateArrivesIfTheSourceAndItsStreamAreLostAfterTheDecision() throws Exception {
+        try (TestCluster cluster = hasty();
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            CountDownLatch unused = lab.hold(1, "close", () -> lab.moveTo(2));
+            cluster.node(1).store().put("after-the-decision", new byte[0]).get();
+
+            cluster.partition(1);
+
+            until(() -> lab.task(2).answers());
+            assertThat(lab.task(2).request()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void theServiceRestartsIfTheTargetIsLostAfterTheDecision() {
+        try (TestCluster cluster = MovingLab.steady(3);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            CountDownLatch close = lab.hold(1, "close", () -> lab.moveTo(2));
+
+            cluster.partition(2);
+            until(() -> lab.status(1).state() != State.MOVING);
+            close.countDown();
+
+            until(() -> lab.task(1).request() == 1);
+            assertThat(lab.task(1).calls).containsExactly("depart", "copy", "finish", "close", "start");
+            cluster.heal();
+            until(() -> lab.task(2).calls.contains("discard"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aThousandMovesLeakNothing() throws Exception {
+        try (TestCluster cluster = MovingLab.steady(3);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            int threads = Thread.activeCount();
+            int files = openFiles();
+            for (int move = 1; move <= 1000; move++) {
+                int node = move % 3 + 1;
+                lab.moveTo(node).get();
+                assertThat(lab.task(node).request()).isEqualTo(move + 1);
+            }
+
+            until(() -> Thread.activeCount() <= threads + 3 && openFiles() <= files + 3);
+            for (int node = 1; node <= 3; node++)
+                assertThat(lab.task(node).openArrivals).hasValue(0);
+            System.out.printf(
+                    "threads: %d, then %d; descriptors: %d, then %d%n",
+                    threads, Thread.activeCount(), files, openFiles());
+        }
+    }
+
+    private static int openFiles() {
+        return new File("/proc/self/fd").list().length;
+    }
+}
