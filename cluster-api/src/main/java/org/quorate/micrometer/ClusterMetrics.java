@@ -132,6 +132,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
                 .register(registry));
         meters.add(counter("quorate.leases.late", "Holders that did not stop in time", "leases", "leases.stopped-late")
                 .register(registry));
+        bindHandovers(registry);
         for (String direction : List.of("sent", "received")) {
             meters.add(counter("quorate.messages", "Group messages", "messages", "groups." + direction + ".messages")
                     .tag("direction", direction)
@@ -144,6 +145,34 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
                     .tag("direction", direction)
                     .register(registry));
         }
+    }
+
+    private void bindHandovers(MeterRegistry registry) {
+        meters.add(counter(
+                        "quorate.handover.completed",
+                        "Services that have left with their state",
+                        "services",
+                        "handover.completed")
+                .register(registry));
+        meters.add(counter(
+                        "quorate.handover.failed",
+                        "Attempts to hand over that have failed",
+                        "attempts",
+                        "handover.failed")
+                .register(registry));
+        meters.add(counter("quorate.handover.rounds", "Copies of running services", "rounds", "handover.rounds")
+                .register(registry));
+        meters.add(counter("quorate.handover.bytes", "State that was sent", "bytes", "handover.bytes")
+                .register(registry));
+        meters.add(TimeGauge.builder(
+                        "quorate.handover.pause",
+                        this,
+                        TimeUnit.MICROSECONDS,
+                        metrics -> metrics.count("handover.pause"))
+                .description("Pause of the last service that has left")
+                .tags(tags)
+                .strongReference(true)
+                .register(registry));
     }
 
     private void gauge(MeterRegistry registry, String name, String description, Supplier<Number> value) {
