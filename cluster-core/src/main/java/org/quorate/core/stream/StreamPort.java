@@ -177,9 +177,9 @@ final class StreamPort implements AutoCloseable {
         } catch (IOException reset) {
             // the ticket stays incomplete
         }
-        Ticket ticket = arrival.ticket.hasRemaining()
-                ? null
-                : tickets.remove(HexFormat.of().formatHex(arrival.ticket.array()));
+        byte[] shown = new byte[arrival.ticket.flip().remaining()];
+        arrival.ticket.get(shown);
+        Ticket ticket = tickets.remove(HexFormat.of().formatHex(shown));
         if (ticket == null) {
             turnAway(socket);
             return;
