@@ -21,6 +21,7 @@ import org.quorate.ClusterManager;
 import org.quorate.Formation;
 import org.quorate.LinkConfig;
 import org.quorate.NodeConfig;
+import org.quorate.StreamOptions;
 import org.quorate.spring.PropertyRules.Mode;
 
 /** Starts the node that the properties describe. */
@@ -75,11 +76,25 @@ final class NodeStart {
         set(builder, "data-dir", properties.dataDir(), (b, it) -> b.dataDir(path(it)));
         set(builder, "node-name", properties.nodeName(), (b, it) -> b.nodeName(it.strip()));
         set(builder, "lease-time", properties.leaseTime(), ClusterManager.Builder::leaseTime);
+        builder.streams(streams());
         properties
                 .attributes()
                 .forEach((name, value) -> checked("quorate.attributes", () -> builder.attribute(name, value)));
         customizers.forEach(each -> each.customize(builder));
         return builder;
+    }
+
+    StreamOptions streams() {
+        QuorateProperties.Streams given = properties.streams();
+        StreamOptions all = StreamOptions.DEFAULT;
+        all = set(all, "streams.network", given.network(), (s, it) -> s.network(it.strip()));
+        all = set(all, "streams.link", given.link(), StreamOptions::link);
+        all = set(all, "streams.port", given.port(), StreamOptions::port);
+        return set(
+                all,
+                "streams.max-bytes-per-second",
+                given.maxBytesPerSecond(),
+                (s, it) -> s.maxBytesPerSecond(it.toBytes()));
     }
 
     Formation formation() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The properties {@code quorate.*}. Editors show the descriptions below, so these are plain text. An empty text counts
@@ -30,6 +31,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param leaseTime How long this node's locks last when it is cut off. Default: 3.5 token timeouts and one second.
  * @param attributes Values that this node publishes to the other members.
  * @param corosyncConf File in the format of corosync.conf with a fixed node list, instead of seeds.
+ * @param streams Streams between members, which also carry the state of services that move.
  * @param health Health and availability.
  * @param leader Leader events of Spring Integration.
  * @param console Web console.
@@ -56,6 +58,7 @@ record QuorateProperties(
         @Nullable Duration leaseTime,
         @DefaultValue Map<String, String> attributes,
         @DefaultValue("") String corosyncConf,
+        @DefaultValue Streams streams,
         @DefaultValue Health health,
         @DefaultValue Leader leader,
         @DefaultValue Console console,
@@ -65,6 +68,20 @@ record QuorateProperties(
     public String toString() {
         return "properties of Quorate";
     }
+
+    /**
+     * The properties {@code quorate.streams.*}.
+     *
+     * @param network Network that streams stay in, such as 10.1.2.0/24. Each node needs exactly one address in it.
+     * @param link Link that streams stay on, 0 to 7. Default: one that is up and does not carry the ring, if there is one.
+     * @param port TCP port for streams; 0 is any free one. Default: 5401, or any free one if that is in use.
+     * @param maxBytesPerSecond Limit for all that this node writes to streams, such as 100MB. Default: none.
+     */
+    record Streams(
+            @DefaultValue("") String network,
+            @Nullable Integer link,
+            @Nullable Integer port,
+            @Nullable DataSize maxBytesPerSecond) {}
 
     /**
      * The properties {@code quorate.health.*}.

@@ -36,6 +36,10 @@ class PropertiesTest {
             size=1 cluster=no_good                      | quorate.cluster: the cluster name "no_good" is invalid
             REPLICA node-name=no_good!                  | quorate.node-name
             size=1 lease-time=-1s                       | quorate.lease-time
+            size=1 streams.network=10.1.2.0             | quorate.streams.network
+            size=1 streams.network=10.0.0.0/8 streams.link=1 | quorate.streams.link
+            size=1 streams.port=70000                   | quorate.streams.port
+            size=1 streams.max-bytes-per-second=0MB     | quorate.streams.max-bytes-per-second
             size=1 admin-socket.enabled=true            | needs quorate.data-dir
             size=1 console.enabled=true console.port=-4 | quorate.console.port
             size=1 console.enabled=true console.address=192.0.2.1 | needs quorate.console.password
@@ -135,7 +139,7 @@ class PropertiesTest {
 
         assertThat(metadata)
                 .contains("\"quorate.secret-file\"", "\"quorate.health.require-quorum\"", "\"quorate.leader.roles\"")
-                .contains("Number of replicas that found the cluster");
+                .contains("\"quorate.streams.network\"", "Number of replicas that found the cluster");
     }
 
     /** Returns the report of the failed start, after checking that no exception has the secret. */
