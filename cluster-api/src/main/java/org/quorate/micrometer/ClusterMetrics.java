@@ -133,7 +133,24 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         meters.add(counter("quorate.leases.late", "Holders that did not stop in time", "leases", "leases.stopped-late")
                 .register(registry));
         bindHandovers(registry);
+        gauge(
+                registry,
+                "quorate.streams.active",
+                "Streams that are open or being opened",
+                () -> count("streams.active"));
+        meters.add(
+                counter("quorate.streams.failed", "Streams that this node could not open", "streams", "streams.failed")
+                        .register(registry));
+        meters.add(counter(
+                        "quorate.streams.broken",
+                        "Streams that lost their connection or peer",
+                        "streams",
+                        "streams.broken")
+                .register(registry));
         for (String direction : List.of("sent", "received")) {
+            meters.add(counter("quorate.stream.bytes", "Payload of streams", "bytes", "streams." + direction + ".bytes")
+                    .tag("direction", direction)
+                    .register(registry));
             meters.add(counter("quorate.messages", "Group messages", "messages", "groups." + direction + ".messages")
                     .tag("direction", direction)
                     .register(registry));
