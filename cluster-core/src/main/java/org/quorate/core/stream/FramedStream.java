@@ -189,6 +189,11 @@ final class FramedStream implements NodeStream {
         return false;
     }
 
+    /** Returns for how long the peer had not been heard at the last {@link #tend}. */
+    long silentNanos() {
+        return silentNanos;
+    }
+
     private void keepAlive(long elapsedNanos) {
         idleNanos = hasSent ? 0 : idleNanos + elapsedNanos;
         hasSent = false;

@@ -32,6 +32,8 @@ import org.quorate.ClusterManager;
 import org.quorate.Formation;
 import org.quorate.Lease;
 import org.quorate.LockOptions;
+import org.quorate.NodeStream;
+import org.quorate.Registration;
 import org.quorate.StoreEntry;
 import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
@@ -52,6 +54,19 @@ class FormedClusterTest {
                 .hasValue("42");
     }
 
+    private static void assertStreamsWork(ClusterManager one, ClusterManager other) throws IOException {
+        for (List<ClusterManager> pair : List.of(List.of(one, other), List.of(other, one))) {
+            Registration served = pair.get(0)
+                    .streams()
+                    .serve("answer", stream -> stream.output().write(42));
+            try (served;
+                    NodeStream stream =
+                            get(pair.get(1).streams().open(pair.get(0).self().id(), "answer"))) {
+                assertThat(stream.input().readAllBytes()).containsExactly(42);
+            }
+        }
+    }
+
     private List<Path> files() throws IOException {
         try (Stream<Path> all = Files.walk(top)) {
             return all.filter(Files::isRegularFile).toList();
@@ -65,6 +80,7 @@ class FormedClusterTest {
             ClusterManager staying = replicas.node("app-2");
             UUID store = storeOf(staying);
             get(staying.store().put("order", "42"));
+            assertStreamsWork(staying, replicas.node("app-1"));
 
             replicas.stop("app-1");
             String moved = LoopbackAddress.random();
@@ -75,6 +91,7 @@ class FormedClusterTest {
                             .orElseThrow()
                             .addresses())
                     .containsValue(moved);
+            assertStreamsWork(staying, replicas.node("app-1"));
 
             replicas.stop("app-0");
             Files.move(top.resolve("app-0"), top.resolve("lost"));
@@ -83,6 +100,7 @@ class FormedClusterTest {
 
             assertThat(storeOf(replicas.node("app-0"))).isEqualTo(store);
             assertHasOrder(replicas.node("app-0"));
+            assertStreamsWork(staying, replicas.node("app-0")); // with a new key
             assertThat(get(staying.status()).counters()).containsEntry("formation.clusters", 1L);
             assertThatThrownBy(() -> get(staying.admin().leave())).hasMessageContaining("fewer than 3 voters");
         }
