@@ -8,6 +8,6 @@ RUN mv /opt/quorate-* /opt/quorate \
  && install -d -o 10001 -g 10001 -m 0700 /data
 ENV PATH=/opt/quorate/bin:$PATH QUORATE_CLASS_ARCHIVE=off
 USER 10001:10001
-EXPOSE 5404/tcp 5405/udp
+EXPOSE 5401/tcp 5404/tcp 5405/udp
 # The launcher replaces itself with the JVM, which thus receives SIGTERM.
 ENTRYPOINT ["quorate"]

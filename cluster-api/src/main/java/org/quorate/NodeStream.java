@@ -27,7 +27,8 @@ public interface NodeStream extends AutoCloseable {
 
     /**
      * Returns the output; always the same object. Small writes are buffered until {@code flush}, which sends them at
-     * once. Closing it sends the rest and tells the peer that the data is complete; the input stays open. As with a
+     * once. Closing it sends the rest and tells the peer that the data is complete, so do not close it after a
+     * failure; the input stays open. As with a
      * socket, only a reply proves that the peer has received the data.
      */
     OutputStream output();
