@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
+import org.quorate.core.store.lease.HandoverInput;
 import org.quorate.core.store.lease.LeaseChange;
 import org.quorate.core.store.lease.LeaseCodec;
 import org.quorate.core.store.lease.LeaseCommand;
@@ -106,7 +107,7 @@ final class ReplicatedTree implements StateMachine {
                 ? table.apply(position, request.timeMillis(), command)
                 : table.applyBounded(position, request.timeMillis(), command, tree);
         storeLeases(request.timeMillis(), request.writer().value());
-        if (command instanceof LeaseCommand.Release release) release.decision().ifPresent(leases::note);
+        HandoverInput.HandedOver.of(command).ifPresent(leases::note);
         if (leases.decided(ticket, refusal)) return;
         refusal.ifPresentOrElse(why -> requests.refused(ticket, why), () -> requests.done(ticket, tree));
     }

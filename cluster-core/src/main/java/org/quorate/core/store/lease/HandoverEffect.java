@@ -3,7 +3,7 @@ package org.quorate.core.store.lease;
 import org.quorate.NodeId;
 
 /** What the host has to do for a service that moves with its state; see {@link HandoverInput}. */
-public sealed interface HandoverEffect extends LeaseEffect {
+public sealed interface HandoverEffect extends LeaseEffect.OfHandover {
     /**
      * Begins an attempt: ask the target to take the state. The attempt gets one {@link Abort} or one
      * {@link Step#HAND_OVER} as its last effect.

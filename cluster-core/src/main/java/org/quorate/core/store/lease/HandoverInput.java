@@ -1,10 +1,12 @@
 package org.quorate.core.store.lease;
 
+import java.util.Optional;
+
 /**
  * An event of a service that moves with its state. On the source, an attempt has the number of its
  * {@link HandoverEffect.Depart}; on the target, an arrival has the number of its {@link Requested}.
  */
-public sealed interface HandoverInput extends LeaseInput {
+public sealed interface HandoverInput extends LeaseInput.OfHandover {
     /** The target has confirmed the last step of an attempt: its request, a copy, or the rest. */
     record Confirmed(long attempt) implements HandoverInput {}
 
@@ -27,7 +29,16 @@ public sealed interface HandoverInput extends LeaseInput {
     record Broken(long arrival, String why) implements HandoverInput {}
 
     /** An entry of the log has the decision of this attempt. */
-    record HandedOver(long session, long attempt) implements HandoverInput {}
+    record HandedOver(long session, long attempt) implements HandoverInput {
+        /** Returns the decision that a command records; empty for all other commands. */
+        public static Optional<HandedOver> of(LeaseCommand command) {
+            return command instanceof LeaseCommand.Release release
+                            && release.id().number() < 0
+                    ? Optional.of(
+                            new HandedOver(release.id().session(), -release.id().number()))
+                    : Optional.empty();
+        }
+    }
 
     /**
      * Moves the service of this request away, or withdraws it if it only waits.

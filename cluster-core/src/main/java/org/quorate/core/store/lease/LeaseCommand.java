@@ -1,6 +1,5 @@
 package org.quorate.core.store.lease;
 
-import java.util.Optional;
 import org.quorate.SingletonOptions;
 import org.quorate.core.store.replica.ViewId;
 
@@ -24,13 +23,6 @@ public sealed interface LeaseCommand {
         /** Returns the decision of a hand-over. It names no request, so it leaves the table as it is in each release. */
         static Release ofAttempt(long session, long attempt) {
             return new Release(new Claim.Id(session, -attempt), "");
-        }
-
-        /** Returns the decision that this command records; empty if it releases a request. */
-        public Optional<HandoverInput> decision() {
-            return id.number() < 0
-                    ? Optional.of(new HandoverInput.HandedOver(id.session(), -id.number()))
-                    : Optional.empty();
         }
     }
 

@@ -8,21 +8,10 @@ import org.quorate.LeaseHolder;
 import org.quorate.NodeId;
 
 /** What the {@link LeaseEngine} asks its host to do, in order. */
-public sealed interface LeaseEffect
-        permits HandoverEffect,
-                LeaseEffect.Submit,
-                LeaseEffect.Renewed,
-                LeaseEffect.Granted,
-                LeaseEffect.Queued,
-                LeaseEffect.Refused,
-                LeaseEffect.MustMove,
-                LeaseEffect.Lost,
-                LeaseEffect.Gone,
-                LeaseEffect.Holders,
-                LeaseEffect.Fenced,
-                LeaseEffect.Retimed,
-                LeaseEffect.Reserved,
-                LeaseEffect.Closed {
+public sealed interface LeaseEffect {
+    /** See {@link HandoverEffect}. */
+    non-sealed interface OfHandover extends LeaseEffect {}
+
     /** Appends a command to the log, and answers with {@link LeaseInput.Decided}. Tickets are negative. */
     record Submit(long ticket, LeaseCommand command) implements LeaseEffect {}
 

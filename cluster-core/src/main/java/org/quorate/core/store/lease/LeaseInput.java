@@ -11,23 +11,10 @@ import org.quorate.core.store.replica.ViewId;
 import org.quorate.core.store.tree.Outcome;
 
 /** An event that the {@link LeaseEngine} handles. */
-public sealed interface LeaseInput
-        permits HandoverInput,
-                LeaseInput.Token,
-                LeaseInput.Joined,
-                LeaseInput.View,
-                LeaseInput.OrderEnded,
-                LeaseInput.Left,
-                LeaseInput.Standing,
-                LeaseInput.Configured,
-                LeaseInput.Loaded,
-                LeaseInput.Changed,
-                LeaseInput.Decided,
-                LeaseInput.Acquire,
-                LeaseInput.Started,
-                LeaseInput.Release,
-                LeaseInput.Reserve,
-                LeaseInput.Close {
+public sealed interface LeaseInput {
+    /** See {@link HandoverInput}. */
+    non-sealed interface OfHandover extends LeaseInput {}
+
     /** The token of an operational ring was accepted. */
     record Token(long atNanos) implements LeaseInput {}
 
