@@ -44,6 +44,7 @@ record StreamEnd(ClusterManager node, String address, String sshConfig, long byt
     private static final int BLOCK_BYTES = 64 * 1024;
     private static final int SOCKET_PORT = 4433;
     private static final int OPENS = 20;
+    private static final int WARM_UP_OPENS = 500;
     private static final NodeId RECEIVER = NodeId.of(1);
     private static final OperatingSystemMXBean SYSTEM =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -111,6 +112,8 @@ record StreamEnd(ClusterManager node, String address, String sshConfig, long byt
         RingId ring = node.view().id();
         SSLContext context = context();
         Results results = new Results();
+        results.report("cold", Map.of("openMillis", medianMillis(OPENS, this::firstByte)));
+        for (int i = 0; i < WARM_UP_OPENS; i++) firstByte();
         for (int round = 0; round <= rounds; round++) {
             Map<String, Double> socket = Map.of();
             Map<String, Double> stream = Map.of();
