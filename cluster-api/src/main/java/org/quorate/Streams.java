@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Only Quorate implements this interface.
  */
 public interface Streams {
-    /** Maximum number of open streams of a node, whichever side has opened them. */
+    /**
+     * Maximum number of open streams of a node, whichever side has opened them. One that is served counts until its
+     * handler has returned.
+     */
     int MAX_STREAMS = 64;
 
     /** Maximum length of a name in bytes of UTF-8. */

@@ -39,6 +39,7 @@ import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.NodeService;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.NodeState;
+import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.stream.Introduction.Invitation;
 import org.quorate.core.stream.Introduction.Refusal;
 import org.quorate.core.stream.Introduction.Request;
@@ -62,6 +63,8 @@ public final class StreamService implements NodeService {
     private static final long STOP_MILLIS = 200;
 
     private final NodeRuntime runtime;
+    private final String label;
+    private final Callbacks callbacks;
     private final StreamOptions options;
     private final StreamCounters counters = new StreamCounters();
     private final StreamThreads threads;
@@ -81,6 +84,8 @@ public final class StreamService implements NodeService {
     public StreamService(NodeRuntime runtime, NodeSettings settings, StreamOptions options, LocalHost host) {
         this.runtime = runtime;
         this.options = options;
+        label = runtime.toString();
+        callbacks = runtime.callbacks();
         NodeId self = runtime.id();
         threads = new StreamThreads(self);
         keys = new StreamKeys(self, runtime::config);
@@ -128,12 +133,16 @@ public final class StreamService implements NodeService {
             handlers.clear();
             closePortIfUnused();
         }
-        keeper.close(runtime + " has stopped");
+        keeper.close(label + " has stopped");
         threads.stop(STOP_MILLIS);
     }
 
+    private boolean isMember() {
+        return runtime.state() == NodeState.MEMBER;
+    }
+
     private void checkRunning() {
-        if (isClosed || runtime.hasStopped()) throw new ClusterException(Code.CLOSED, runtime + " has stopped");
+        if (isClosed || runtime.hasStopped()) throw new ClusterException(Code.CLOSED, label + " has stopped");
     }
 
     private Optional<Member> member(Predicate<Member> wanted) {
@@ -143,13 +152,13 @@ public final class StreamService implements NodeService {
 
     /** Says why a stream could not be opened. */
     private ClusterException explained(Throwable failure) {
-        if (isClosed) return new ClusterException(Code.CLOSED, runtime + " has stopped");
+        if (isClosed) return new ClusterException(Code.CLOSED, label + " has stopped");
         if (failure instanceof ClusterException clear) return clear;
         return new ClusterException(
                 failure instanceof IOException || failure instanceof OutOfMemoryError
                         ? Code.QUEUE_FULL
                         : Code.INTERNAL_ERROR,
-                runtime + " cannot set up a stream (" + failure + "); check its limits for threads, open files and"
+                label + " cannot set up a stream (" + failure + "); check its limits for threads, open files and"
                         + " memory",
                 failure);
     }
@@ -187,7 +196,7 @@ public final class StreamService implements NodeService {
         Slot take() {
             if (free.tryAcquire()) return new Slot(free);
             throw new ClusterException(
-                    Code.QUEUE_FULL, runtime + " already has " + most + " streams; try again when one is closed");
+                    Code.QUEUE_FULL, label + " already has " + most + " streams; try again when one is closed");
         }
 
         private void check(String name) {
@@ -204,7 +213,7 @@ public final class StreamService implements NodeService {
         public Registration serve(String name, StreamHandler handler) {
             check(name);
             Registration registration = register(name, Objects.requireNonNull(handler));
-            if (!isInternal && runtime.state() == NodeState.MEMBER) introductions.awaitJoin(JOIN_MILLIS);
+            if (!isInternal && isMember()) introductions.awaitJoin(JOIN_MILLIS);
             return registration;
         }
 
@@ -222,15 +231,14 @@ public final class StreamService implements NodeService {
             check(name);
             isUsed = true;
             CompletableFuture<NodeStream> opened = new CompletableFuture<>();
-            CompletableFuture<NodeStream> result =
-                    isInternal ? opened : runtime.callbacks().future(opened);
+            CompletableFuture<NodeStream> result = isInternal ? opened : callbacks.future(opened);
             Slot slot = null;
             try {
                 checkRunning();
                 keys.checkUsable();
                 Member peer = member(wanted)
                         .orElseThrow(() -> new ClusterException(
-                                Code.UNREACHABLE, "node " + node + " is not in the view of " + runtime));
+                                Code.UNREACHABLE, "node " + node + " is not in the view of " + label));
                 Slot taken = take();
                 slot = taken;
                 threads.named("stream-open").execute(() -> {
@@ -257,7 +265,7 @@ public final class StreamService implements NodeService {
 
         private void complete(Runnable completion) {
             if (isInternal) completion.run();
-            else runtime.callbacks().postAlways(completion);
+            else callbacks.postAlways(completion);
         }
     }
 
@@ -280,7 +288,7 @@ public final class StreamService implements NodeService {
         byte[] ticket = HexFormat.of().parseHex(invitation.ticket());
         try {
             TlsChannel tls = TlsChannel.connect(from, invitation.address(), ticket, own, invitation.key(), deadline);
-            FramedStream stream = begin(tls, peer, answer.presence(), name, slot);
+            FramedStream stream = begin(tls, peer, answer.presence(), name, slot::free);
             counters.opened.increment();
             return stream;
         } catch (IOException failed) {
@@ -294,9 +302,9 @@ public final class StreamService implements NodeService {
         }
     }
 
-    private FramedStream begin(TlsChannel tls, Member peer, Presence presence, String name, Slot slot) {
+    private FramedStream begin(TlsChannel tls, Member peer, Presence presence, String name, Runnable onEnd) {
         FramedStream stream = new FramedStream(tls, peer, name, pace, counters, () -> {
-            slot.free();
+            onEnd.run();
             keeper.wake();
         });
         if (keeper.add(stream, presence)) return stream;
@@ -314,9 +322,9 @@ public final class StreamService implements NodeService {
             checkRunning();
             if (handlers.containsKey(name))
                 throw new IllegalStateException(
-                        runtime + " already serves the stream " + name + "; close that registration first");
+                        label + " already serves the stream " + name + "; close that registration first");
             if (handlers.size() >= MAX_NAMES)
-                throw new ClusterException(Code.QUEUE_FULL, runtime + " already serves " + MAX_NAMES + " names");
+                throw new ClusterException(Code.QUEUE_FULL, label + " already serves " + MAX_NAMES + " names");
             try {
                 if (port == null) openPort(own);
                 introductions.join();
@@ -343,7 +351,7 @@ public final class StreamService implements NodeService {
         int missing = 0;
         for (InetAddress each : own) {
             try {
-                LOG.info("{} accepts streams at {}", runtime, NumericAddress.text(opened.listen(each)));
+                LOG.info("{} accepts streams at {}", label, NumericAddress.text(opened.listen(each)));
             } catch (ClusterException refused) {
                 if (refused.code() != Code.ADDRESS_NOT_LOCAL || ++missing == own.size()) throw refused;
             }
@@ -358,7 +366,7 @@ public final class StreamService implements NodeService {
     }
 
     private ClusterException notServed(String name) {
-        return new ClusterException(Code.NOT_FOUND, runtime + " does not serve the stream " + name);
+        return new ClusterException(Code.NOT_FOUND, label + " does not serve the stream " + name);
     }
 
     /** Takes requests off the event loop. */
@@ -395,7 +403,7 @@ public final class StreamService implements NodeService {
             Request request = call.request();
             Member peer = member(each -> each.id().equals(call.from()))
                     .orElseThrow(() -> new ClusterException(
-                            Code.UNREACHABLE, "node " + call.from() + " is not in the view of " + runtime));
+                            Code.UNREACHABLE, "node " + call.from() + " is not in the view of " + label));
             keys.check(peer.id(), request.key());
             Identity own = keys.own();
             StreamAddresses.Place place = addresses.toAccept(request.link(), call.links());
@@ -443,21 +451,20 @@ public final class StreamService implements NodeService {
             }
         }
 
+        /** Keeps the slot until the handler has returned, so that handlers that hang cannot pile up. */
         private void accept(SocketChannel socket) {
             String name = call.request().name();
-            FramedStream stream = null;
             try {
                 TlsChannel tls = TlsChannel.accept(socket, own, call.request().key(), System.nanoTime() + OPEN_NANOS);
-                stream = begin(tls, peer, call.presence(), name, slot);
+                FramedStream stream = begin(tls, peer, call.presence(), name, () -> {});
+                counters.accepted.increment();
+                handle(stream, name);
             } catch (IOException | ClusterException failed) {
                 counters.failedHandshakes.increment();
-                LOG.debug("{} did not accept the stream {} of {}", runtime, name, peer, failed);
-                return;
+                LOG.debug("{} did not accept the stream {} of {}", label, name, peer, failed);
             } finally {
-                if (stream == null) slot.free();
+                slot.free();
             }
-            counters.accepted.increment();
-            handle(stream, name);
         }
     }
 
@@ -468,8 +475,8 @@ public final class StreamService implements NodeService {
             handler.handle(stream);
             stream.output().close();
         } catch (Throwable thrown) {
-            if (stream.isIntact()) LOG.warn("{}: the handler of {} failed", runtime, stream, thrown);
-            else LOG.debug("{}: {} has ended early", runtime, stream, thrown);
+            if (stream.isIntact()) LOG.warn("{}: the handler of {} failed", label, stream, thrown);
+            else LOG.debug("{}: {} has ended early", label, stream, thrown);
             stream.abort(thrown.toString());
         } finally {
             stream.close();

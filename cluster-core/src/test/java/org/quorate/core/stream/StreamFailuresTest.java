@@ -140,6 +140,25 @@ class StreamFailuresTest {
     }
 
     @Test
+    void aStreamCountsUntilItsHandlerHasReturned() throws Exception {
+        try (TestCluster cluster = start(1, ANY_PORT)) {
+            ClusterManager node = cluster.node(1);
+            CountDownLatch aborted = new CountDownLatch(1);
+            CountDownLatch end = new CountDownLatch(1);
+            node.streams().serve("test", stream -> {
+                stream.abort("no");
+                aborted.countDown();
+                end.await();
+            });
+            node.streams().open("node-1", "test").join().close();
+            aborted.await();
+            assertThat(node.status().join().counters()).containsEntry("streams.active", 1L);
+            end.countDown();
+            await().until(() -> node.status().join().counters().get("streams.active") == 0);
+        }
+    }
+
+    @Test
     void thePortIsOpenOnlyWhileANameIsServed() throws Exception {
         int port = FreePort.tcp();
         InetAddress address = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
