@@ -23,6 +23,7 @@ class DocumentedCodeTest {
     /** What the pages take for granted. */
     private static final String FRAME = """
             import static org.junit.jupiter.api.Assertions.*;
+            import java.nio.file.Files;
             import java.nio.file.Path;
             import java.time.Duration;
             import java.util.*;
@@ -49,6 +50,7 @@ class DocumentedCodeTest {
                 "docs/deploying.md",
                 "docs/operating.md",
                 "docs/store.md",
+                "docs/moving.md",
                 "docs/agent.md",
                 "docs/console.md",
                 "docs/quorum-device.md"
