@@ -3,6 +3,7 @@ package org.quorate.core.lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,7 +53,12 @@ final class Drain {
 
     /** Waits until the movable services have left, and at the deadline tells the rest to stop. */
     void awaitMovable() {
-        for (Leaving each : all) if (each.offer.movable.isPresent()) awaitRelease(each, deadlineNanos);
+        for (Leaving each : all) {
+            if (each.offer.movable.isEmpty()) continue;
+            await(each.offer.campaign.closed(), deadlineNanos);
+            // the engine gives up on a release that needs quorum
+            if (each.wasHeld()) await(CompletableFuture.anyOf(each.lease.gone, each.lease.mustWithdraw), deadlineNanos);
+        }
         stopAll();
     }
 

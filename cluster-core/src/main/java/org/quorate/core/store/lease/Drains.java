@@ -60,18 +60,22 @@ final class Drains implements Departures.Failures {
     /** Withdraws the offers that wait, unless a service may be on its way to them. */
     void withdraw(Arrivals arrivals, boolean isQuorate, Effects<LeaseEffect> out) {
         deadlineNanos = NEVER;
-        drains.keySet().removeIf(number -> !claims.isOpen(number));
+        drains.keySet().removeIf(number -> !claims.has(number));
         drains.forEach((number, drain) -> {
-            boolean isIdle = claims.token(number) == 0 && !arrivals.isAwaited(number);
+            boolean isIdle = waits(number) && !arrivals.isAwaited(number);
             if (isIdle || (!isQuorate && !drain.isPatient)) withdraw(number, drain, out);
         });
+    }
+
+    private boolean waits(long number) {
+        return claims.isOpen(number) && claims.token(number) == 0;
     }
 
     private void withdraw(long number, Drain drain, Effects<LeaseEffect> out) {
         if (drain.isWithdrawn) return;
         drain.isWithdrawn = true;
         out.add(new HandoverEffect.Withdraw(number));
-        if (claims.token(number) == 0) claims.release(number, "", out); // at once, so that it confirms no state
+        if (waits(number)) claims.release(number, "", out); // at once, so that it confirms no state
     }
 
     /** Finds targets for the services that run here. Only while the store serves. */

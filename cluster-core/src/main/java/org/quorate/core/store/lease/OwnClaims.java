@@ -84,6 +84,11 @@ final class OwnClaims {
         return requests.values().stream().allMatch(each -> each.hasEnded && !each.awaitsReset);
     }
 
+    /** Whether a request is open, or its release is not in the table yet. */
+    boolean has(long number) {
+        return requests.containsKey(number);
+    }
+
     /** Whether a request waits or has its lease. */
     boolean isOpen(long number) {
         Request request = requests.get(number);

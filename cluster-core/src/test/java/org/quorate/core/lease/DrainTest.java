@@ -1,0 +1,44 @@
+package org.quorate.core.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.core.lease.MovingLab.PATIENT;
+import static org.quorate.core.lease.MovingLab.until;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.testing.TestCluster;
+
+/** Closing and draining do not wait for what cannot happen. */
+@Timeout(120)
+class DrainTest {
+    /** A needless wait on these nodes takes longer than {@link #within} allows. */
+    private static TestCluster patient(int nodes) {
+        return TestCluster.start(
+                nodes,
+                (number, builder) -> builder.leaseTime(Duration.ofMinutes(10)).drainTime(Duration.ofSeconds(90)));
+    }
+
+    private static <T> T within(CompletableFuture<T> end) throws Exception {
+        return end.get(30, TimeUnit.SECONDS);
+    }
+
+    private static void loseQuorum(TestCluster cluster) {
+        cluster.node(2).close();
+        until(() -> !cluster.node(1).isQuorate());
+    }
+
+    @Test
+    void closeDoesNotWaitForQuorum() throws Exception {
+        try (TestCluster cluster = patient(2);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            loseQuorum(cluster);
+
+            within(CompletableFuture.runAsync(cluster.node(1)::close));
+
+            assertThat(lab.task(1).calls).containsExactly("close");
+        }
+    }
+}
