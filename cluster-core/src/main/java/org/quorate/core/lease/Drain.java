@@ -76,7 +76,9 @@ final class Drain {
         for (Leaving each : all) awaitRelease(each, deadlineNanos);
         stopAll();
         long stoppedNanos = System.nanoTime();
-        for (Leaving each : all) awaitRelease(each, stoppedNanos + each.lease.stopNanos() + RELEASE_NANOS);
+        for (Leaving each : all) await(each.offer.campaign.closed(), stoppedNanos + each.lease.stopNanos());
+        long releasedNanos = System.nanoTime() + RELEASE_NANOS;
+        for (Leaving each : all) awaitRelease(each, releasedNanos);
         List<String> moved = all.stream()
                 .filter(Leaving::wasHeld)
                 .map(each -> each.offer.name)

@@ -41,4 +41,14 @@ class DrainTest {
             assertThat(lab.task(1).calls).containsExactly("close");
         }
     }
+
+    @Test
+    void drainWithoutQuorumEndsWhenTheServiceHasStopped() throws Exception {
+        try (TestCluster cluster = patient(2);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            loseQuorum(cluster);
+
+            assertThat(within(cluster.node(1).drain(Duration.ZERO))).containsExactly(lab.name);
+        }
+    }
 }
