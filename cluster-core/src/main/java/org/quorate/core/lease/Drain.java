@@ -54,7 +54,8 @@ final class Drain {
     /** Waits until the movable services have left, and at the deadline tells the rest to stop. */
     void awaitMovable() {
         for (Leaving each : all) {
-            if (each.offer.movable.isEmpty()) continue;
+            // the thread of a service cannot end it while it waits here
+            if (each.offer.movable.isEmpty() || each.lease.isUsedBy(Thread.currentThread())) continue;
             await(each.offer.campaign.closed(), deadlineNanos);
             // the engine gives up on a release that needs quorum
             if (each.wasHeld()) await(CompletableFuture.anyOf(each.lease.gone, each.lease.mustWithdraw), deadlineNanos);

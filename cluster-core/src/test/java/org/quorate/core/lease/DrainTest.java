@@ -51,4 +51,20 @@ class DrainTest {
             assertThat(within(cluster.node(1).drain(Duration.ZERO))).containsExactly(lab.name);
         }
     }
+
+    @Test
+    void aServiceThatClosesItsNodeDoesNotWaitForItself() throws Exception {
+        try (TestCluster cluster = patient(1);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            CompletableFuture<Void> closed = new CompletableFuture<>();
+            lab.task(1).on("close", () -> {
+                cluster.node(1).close();
+                closed.complete(null);
+            });
+
+            lab.offers.get(0).close();
+
+            within(closed);
+        }
+    }
 }
