@@ -67,4 +67,19 @@ class DrainTest {
             within(closed);
         }
     }
+
+    @Test
+    void theLastNodeDoesNotWaitForAWritableStore() throws Exception {
+        try (TestCluster cluster = patient(2);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            cluster.partition(1);
+            until(() -> !cluster.node(1).isQuorate());
+            cluster.node(1).quorumOverrides().setExpectedVotes(1).get();
+            until(cluster.node(1)::isQuorate);
+
+            within(CompletableFuture.runAsync(cluster.node(1)::close));
+
+            assertThat(lab.task(1).calls).containsExactly("close");
+        }
+    }
 }

@@ -57,13 +57,13 @@ final class Drains implements Departures.Failures {
         return deadlineNanos;
     }
 
-    /** Withdraws the offers that wait, unless a service may be on its way to them. */
-    void withdraw(Arrivals arrivals, boolean isQuorate, Effects<LeaseEffect> out) {
+    /** Withdraws the offers that wait, unless a service may be on its way to them. A service can move if there is quorum and another node. */
+    void withdraw(Arrivals arrivals, boolean canMove, Effects<LeaseEffect> out) {
         deadlineNanos = NEVER;
         drains.keySet().removeIf(number -> !claims.has(number));
         drains.forEach((number, drain) -> {
             boolean isIdle = waits(number) && !arrivals.isAwaited(number);
-            if (isIdle || (!isQuorate && !drain.isPatient)) withdraw(number, drain, out);
+            if (isIdle || (!canMove && !drain.isPatient)) withdraw(number, drain, out);
         });
     }
 

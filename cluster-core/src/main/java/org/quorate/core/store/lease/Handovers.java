@@ -16,6 +16,8 @@ final class Handovers {
     /** Whether anything but the time has changed for the services. The engine ticks with each token. */
     private boolean hasNews;
 
+    private boolean isAlone;
+
     Handovers(long session, OwnClaims claims, Outbox outbox, Arrivals arrivals) {
         this.session = session;
         this.claims = claims;
@@ -57,6 +59,10 @@ final class Handovers {
         hasNews = true;
     }
 
+    void viewInstalled(int members) {
+        isAlone = members == 1;
+    }
+
     long deadlineNanos() {
         return Math.min(departures.deadlineNanos(), Math.min(arrivals.deadlineNanos(), drains.deadlineNanos()));
     }
@@ -65,7 +71,7 @@ final class Handovers {
         if (!hasNews && nowNanos < deadlineNanos()) return;
         hasNews = false;
         boolean mayAct = isServing && isQuorate;
-        drains.withdraw(arrivals, isQuorate, out);
+        drains.withdraw(arrivals, isQuorate && !isAlone, out);
         arrivals.tick(nowNanos, records, claims, departures::has, out);
         departures.watch(nowNanos, records, mayAct, out);
         if (!mayAct) return;

@@ -152,6 +152,8 @@ public class LeaseEngine implements Engine<LeaseInput, LeaseEffect> {
     private void onInterruption(long nowNanos, LeaseInput input, Effects<LeaseEffect> out) {
         isServing = false;
         timed = null;
+        if (input instanceof LeaseInput.View view)
+            handovers.viewInstalled(view.members().size());
         if (input instanceof LeaseInput.View view) contacts.viewInstalled(nowNanos, view.id(), view.members());
         else if (input instanceof LeaseInput.OrderEnded) contacts.orderEnded();
         else if (input instanceof LeaseInput.Joined now) joined = now;
