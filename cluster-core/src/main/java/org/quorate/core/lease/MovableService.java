@@ -235,7 +235,7 @@ final class MovableService implements SingletonTask {
         }
         try {
             departure.cancel();
-        } catch (RuntimeException | Error thrown) {
+        } catch (Throwable thrown) {
             paused.isBroken = true;
             LOG.warn("service \"{}\" could not resume, and counts as unhealthy", lease.name(), thrown);
         } finally {

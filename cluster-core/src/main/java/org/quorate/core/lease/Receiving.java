@@ -138,7 +138,7 @@ final class Receiving implements MovableService.State {
         MovableTask.Arrival prepared = arrival;
         try {
             if (prepared != null) prepared.cancel();
-        } catch (RuntimeException | Error thrown) {
+        } catch (Throwable thrown) {
             LOG.warn("service \"{}\" threw an exception while it discarded a state", request.service(), thrown);
         }
         answer(Optional.of(refusal));

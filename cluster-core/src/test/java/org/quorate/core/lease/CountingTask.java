@@ -42,11 +42,13 @@ final class CountingTask implements MovableTask {
         actions.getOrDefault(name, () -> {}).run();
     }
 
-    private void callUnchecked(String name) {
+    /** Throws checked exceptions too, as a task in Kotlin can. */
+    @SuppressWarnings("unchecked")
+    private <E extends Exception> void callUnchecked(String name) throws E {
         try {
             call(name);
         } catch (Exception failed) {
-            throw new IllegalStateException(failed);
+            throw (E) failed;
         }
     }
 

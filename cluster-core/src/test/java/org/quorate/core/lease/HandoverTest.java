@@ -96,6 +96,23 @@ class HandoverTest {
     }
 
     @Test
+    void aCancelThatThrowsDoesNotBlockTheNextMove() throws Exception {
+        try (MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            for (String call : List.of("finish", "resume"))
+                lab.task(1).on(call, () -> {
+                    throw new IOException("no room for " + call);
+                });
+            assertRefused(lab.moveTo(2));
+            until(() -> lab.task(1).calls.contains("resume"));
+            lab.task(1).on("finish", () -> {});
+
+            lab.moveTo(3).get();
+
+            assertThat(lab.task(3).answers()).isTrue();
+        }
+    }
+
+    @Test
     void aRestThatIsConfirmedLateResumesTheService() {
         try (MovingLab lab =
                 new MovingLab(cluster, SingletonOptions.DEFAULT.pause(Duration.ofSeconds(1), Duration.ofSeconds(1)))) {
