@@ -222,7 +222,7 @@ public final class LeaseService implements NodeService, LockService {
 
     /** Hands the movable services over. Blocks for up to the drain time. Several threads may call this. */
     public void drainBeforeClose() {
-        singletons.drainBeforeClose();
+        if (!closed.isDone()) singletons.drainBeforeClose(); // a replica gives its locks back before it is closed
     }
 
     /** See {@link org.quorate.ClusterManager#services}. */

@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.core.lease.MovingLab.PATIENT;
 import static org.quorate.core.lease.MovingLab.until;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterManager;
+import org.quorate.Formation;
+import org.quorate.SingletonService;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.LoopbackAddress;
 
 /** Closing and draining do not wait for what cannot happen. */
 @Timeout(120)
@@ -80,6 +87,37 @@ class DrainTest {
             within(CompletableFuture.runAsync(cluster.node(1)::close));
 
             assertThat(lab.task(1).calls).containsExactly("close");
+        }
+    }
+
+    /** A replica closes in two steps, and the second one runs on another thread. */
+    @Test
+    @SuppressWarnings("try") // the service closes the node
+    void aReplicaDrainsOnlyOnce(@TempDir Path directory) throws Exception {
+        String address = LoopbackAddress.random();
+        try (ClusterManager node = ClusterManager.builder()
+                .dataDir(directory.resolve("app"))
+                .nodeName("app")
+                .joinAddress(address, 5404)
+                .formation(Formation.of("orders")
+                        .seeds(address)
+                        .size(1)
+                        .secret(UUID.randomUUID().toString().toCharArray()))
+                .drainTime(Duration.ofSeconds(90))
+                .start()) {
+            CountingTask task = new CountingTask();
+            CompletableFuture<Void> closed = new CompletableFuture<>();
+            task.on("close", () -> {
+                node.close();
+                closed.complete(null);
+            });
+
+            SingletonService offer = node.singleton("counter", task);
+            until(task::answers);
+
+            offer.close();
+
+            within(closed);
         }
     }
 }
