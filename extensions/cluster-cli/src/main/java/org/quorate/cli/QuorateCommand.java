@@ -108,16 +108,20 @@ abstract class QuorateCommand {
      * @return the exit code
      */
     final int ask(JsonObject request, Duration timeout, boolean json, Consumer<JsonObject> listener) {
+        JsonObject answer = exchange(request, timeout, json, listener);
+        print(answer, json);
+        return answer.text("state").filter("STANDALONE"::equals).isPresent() ? NO_CLUSTER : 0;
+    }
+
+    /** Same, but returns the answer instead of printing it. */
+    final JsonObject exchange(JsonObject request, Duration timeout, boolean json, Consumer<JsonObject> listener) {
         try (AdminClient client = AdminClient.connect(agentDir())) {
             client.send(request.put("format", json ? "json" : "text"), timeout);
             while (true) {
                 JsonObject line = client.next(timeout)
                         .orElseThrow(() -> new CliFailure(client.hungUp().getMessage()
                                 + "; if this was a change, check with 'quorate status' whether it was made"));
-                if (line.has("ok")) {
-                    print(line.without("ok"), json);
-                    return line.text("state").filter("STANDALONE"::equals).isPresent() ? NO_CLUSTER : 0;
-                }
+                if (line.has("ok")) return line.without("ok");
                 listener.accept(line);
                 line.text("message").ifPresent(this::progress);
             }

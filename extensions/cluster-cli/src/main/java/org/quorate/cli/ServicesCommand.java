@@ -1,6 +1,7 @@
 package org.quorate.cli;
 
 import java.time.Duration;
+import java.util.List;
 import org.quorate.agent.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,6 +13,8 @@ final class ServicesCommand extends CommandGroup {
     private static final String NAME = "name of the service";
     private static final String NODE = "name of the node";
 
+    private static final int STATE_LOST = 4;
+
     /** A move may take one minute. */
     private static final Duration CHANGE_TIMEOUT = TIMEOUT.plusMinutes(1);
 
@@ -20,12 +23,41 @@ final class ServicesCommand extends CommandGroup {
         return ask(request("list"), TIMEOUT, json);
     }
 
-    @Command(name = "move", description = "Stops a service and starts it on another node.")
+    @Command(name = "move", description = "Moves a service to another node, with its state if it is movable.")
     int move(
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1", paramLabel = "NODE", description = NODE) String node,
             @Option(names = "--json", description = JSON) boolean json) {
         return ask(request("move").put("name", name).put("node", node), CHANGE_TIMEOUT, json);
+    }
+
+    @Command(
+            name = "drain",
+            description = {
+                "Moves all services away from this node, with their state, before its application stops.",
+                "The node gets none until the application offers them again; 'services maintenance' can be taken back."
+                        + " Exit code 4 means that a service has lost its state."
+            })
+    int drain(
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "TIME",
+                            defaultValue = "1m",
+                            converter = TimeArgument.class,
+                            description = "stop the services that have not moved by then (default: 1m)")
+                    Duration timeout,
+            @Option(names = "--force", description = "drain although a service has nowhere to go") boolean force,
+            @Option(names = "--json", description = JSON) boolean json) {
+        if (timeout.isZero() || timeout.compareTo(Duration.ofDays(1)) > 0)
+            throw wrongUsage("--timeout must be more than 0 and at most 24h");
+        JsonObject request =
+                request("drain").put("timeoutMillis", timeout.toMillis()).put("force", force);
+        JsonObject answer = exchange(request, timeout.plus(CHANGE_TIMEOUT), json, line -> {});
+        print(answer, json);
+        List<String> lost = answer.texts("lostState");
+        if (lost.isEmpty()) return 0;
+        progress("these services have lost their state: " + String.join(", ", lost) + "; the node's log says why");
+        return STATE_LOST;
     }
 
     @Command(name = "reset", description = "Tries a service again on the nodes where it has failed.")

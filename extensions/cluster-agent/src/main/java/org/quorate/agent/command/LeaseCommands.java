@@ -20,16 +20,24 @@ import org.quorate.agent.socket.AdminRequest;
 /** The commands {@code lead}, {@code leases} and {@code services}. */
 final class LeaseCommands {
     static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = Map.of(
-            "lead", LeaseCommands::lead,
-            "leases", (node, r) -> r.answer(locks(node), report -> report),
-            "services list", (node, r) -> r.answer(services(node), report -> report),
-            "services move", change((all, r) -> all.move(r.text("name"), r.text("node"))),
-            "services reset", change((all, r) -> all.reset(r.text("name"))),
+            "lead",
+            LeaseCommands::lead,
+            "leases",
+            (node, r) -> r.answer(locks(node), report -> report),
+            "services list",
+            (node, r) -> r.answer(services(node), report -> report),
+            "services move",
+            MoveCommands::move,
+            "services drain",
+            MoveCommands::drain,
+            "services reset",
+            change((all, r) -> all.reset(r.text("name"))),
             "services maintenance",
-                    change((all, r) ->
-                            all.setMaintenance(r.text("node"), r.body().isTrue("on"))),
-            "services freeze", change((all, r) -> all.freeze(Duration.ofMillis(r.number("millis")))),
-            "services thaw", change((all, r) -> all.thaw()));
+            change((all, r) -> all.setMaintenance(r.text("node"), r.body().isTrue("on"))),
+            "services freeze",
+            change((all, r) -> all.freeze(Duration.ofMillis(r.number("millis")))),
+            "services thaw",
+            change((all, r) -> all.thaw()));
 
     private LeaseCommands() {}
 
@@ -37,7 +45,7 @@ final class LeaseCommands {
         return LastKnown.mark(node, node.locks().status().thenApply(LeaseReports::locks));
     }
 
-    private static CompletableFuture<JsonObject> services(ClusterManager node) {
+    static CompletableFuture<JsonObject> services(ClusterManager node) {
         ServiceAdmin all = node.services();
         return LastKnown.mark(node, all.status().thenCombine(all.offers(), LeaseReports::services));
     }

@@ -136,6 +136,7 @@ public final class RequestShapes {
         all.put("lead", lease);
         all.put("lock", lease.required(TEXT, "job").optional(NUMBER, "waitMillis", "atLeastMillis"));
         all.put("services move", named.required(TEXT, "node"));
+        all.put("services drain", FORCED);
         all.put("services reset", named);
         all.put("services maintenance", PLAIN.required(TEXT, "node").expected(FLAG, "on"));
         all.put("services freeze", PLAIN.required(NUMBER, "millis"));

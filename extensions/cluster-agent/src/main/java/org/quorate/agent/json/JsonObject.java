@@ -222,6 +222,16 @@ public final class JsonObject {
         return fields.get(name) instanceof JsonObject object ? Optional.of(object) : Optional.empty();
     }
 
+    /** Returns the texts in a list; none if the field is no list. */
+    public List<String> texts(String name) {
+        return fields.get(name) instanceof List<?> items
+                ? items.stream()
+                        .filter(String.class::isInstance)
+                        .map(String.class::cast)
+                        .toList()
+                : List.of();
+    }
+
     /** Returns the objects in a list; empty if the field is missing or not a list. */
     public List<JsonObject> objects(String name) {
         if (!(fields.get(name) instanceof List<?> list)) return List.of();
