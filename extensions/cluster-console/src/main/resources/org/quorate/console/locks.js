@@ -73,7 +73,8 @@ function maintenanceTable({ maintenance }) {
 function move(name, from, offeredBy) {
   const choices = offeredBy.filter((nodeId) => nodeId !== from).map(nodeName);
   if (!choices.length) return tell(`Move ${name}`, 'No other node offers this service.');
-  const question = { title: `Move ${name}`, text: 'It stops before it starts on the other node.', verb: 'Move' };
+  const text = 'It stops before it starts on the other node. A movable service takes its state along, or stays.';
+  const question = { title: `Move ${name}`, text, verb: 'Move' };
   const fields = [{ name: 'node', label: 'To node', choices }];
   return ask({ ...question, fields }, (body) => api(route`POST /services/${name}/moves`, body));
 }

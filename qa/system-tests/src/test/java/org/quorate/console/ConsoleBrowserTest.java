@@ -26,6 +26,8 @@ import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.NodeConfig;
 import org.quorate.SingletonOptions;
+import org.quorate.SingletonService;
+import org.quorate.qa.moving.GatedTask;
 import org.quorate.testing.TestCluster;
 import org.quorate.testkit.LoopbackAddress;
 
@@ -218,6 +220,7 @@ class ConsoleBrowserTest {
                     .as("the actions are in sight")
                     .isEqualTo(true);
             cluster.node(1).services().move("mailer", "node-3").join();
+            showsAMoveThatFails(cluster);
 
             cluster.partition(1);
             browser.sees("This is the last known state, of", "was last on node-3")
@@ -237,6 +240,25 @@ class ConsoleBrowserTest {
                     .sees("exactly");
             browser.type("typed", "their data is lost").press("Continue the store");
             browser.sees("Quorate").press("Activity").sees("The store is writable");
+        }
+    }
+
+    private static void showsAMoveThatFails(TestCluster cluster) {
+        CompletableFuture<Void> received = new CompletableFuture<>();
+        SingletonOptions options =
+                SingletonOptions.DEFAULT.prefer("node-1").pause(Duration.ofMillis(100), Duration.ofMinutes(5));
+        List<SingletonService> offers = cluster.nodes().stream()
+                .map(node -> node.singleton("cache", options, new GatedTask(received)))
+                .toList();
+        browser.sees("runs on node-1")
+                .press("Move cache")
+                .press("Move")
+                .sees("Service cache: ", "hands its state over to");
+        received.completeExceptionally(new IOException("<b>no room</b>"));
+        browser.sees("has not started").press("Close").sees("it stays because", "<b>no room</b>");
+        for (int i = offers.size() - 1; i >= 0; i--) {
+            offers.get(i).close();
+            offers.get(i).whenClosed().join();
         }
     }
 
