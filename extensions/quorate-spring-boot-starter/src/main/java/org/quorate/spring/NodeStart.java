@@ -77,6 +77,7 @@ final class NodeStart {
         set(builder, "node-name", properties.nodeName(), (b, it) -> b.nodeName(it.strip()));
         set(builder, "lease-time", properties.leaseTime(), ClusterManager.Builder::leaseTime);
         builder.streams(streams());
+        set(builder, "drain-time", properties.drainTime(), ClusterManager.Builder::drainTime);
         properties
                 .attributes()
                 .forEach((name, value) -> checked("quorate.attributes", () -> builder.attribute(name, value)));

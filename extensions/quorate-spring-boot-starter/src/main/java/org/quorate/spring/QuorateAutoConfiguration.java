@@ -17,6 +17,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -85,6 +86,11 @@ public final class QuorateAutoConfiguration {
     @Bean
     SmartInitializingSingleton quorateListeners(ClusterManager node, ObjectProvider<ClusterListener> listeners) {
         return () -> listeners.orderedStream().forEach(node::addListener);
+    }
+
+    @Bean
+    NodeDrain quorateDrain(ConfigurableApplicationContext context, QuorateProperties properties) {
+        return new NodeDrain(context, properties.drainTime());
     }
 
     /** A scheduler or an executor may wait for its jobs until it is destroyed, and they need the node so long. */

@@ -29,6 +29,7 @@ import org.springframework.util.unit.DataSize;
  * @param address Address at which the other replicas reach this one. Default: that of the host name.
  * @param port TCP port of this replica, which also uses the next one for UDP. Default: that of the seeds, 5404.
  * @param leaseTime How long this node's locks last when it is cut off. Default: 3.5 token timeouts and one second.
+ * @param drainTime How long the shutdown may take to move this instance's services, with their state, to other ones.
  * @param attributes Values that this node publishes to the other members.
  * @param corosyncConf File in the format of corosync.conf with a fixed node list, instead of seeds.
  * @param streams Streams between members, which also carry the state of services that move.
@@ -56,6 +57,7 @@ record QuorateProperties(
         @DefaultValue("") String address,
         @Nullable Integer port,
         @Nullable Duration leaseTime,
+        @DefaultValue("20s") Duration drainTime,
         @DefaultValue Map<String, String> attributes,
         @DefaultValue("") String corosyncConf,
         @DefaultValue Streams streams,

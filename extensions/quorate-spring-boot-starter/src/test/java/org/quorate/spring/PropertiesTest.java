@@ -40,6 +40,7 @@ class PropertiesTest {
             size=1 streams.network=10.0.0.0/8 streams.link=1 | quorate.streams.link
             size=1 streams.port=70000                   | quorate.streams.port
             size=1 streams.max-bytes-per-second=0MB     | quorate.streams.max-bytes-per-second
+            size=1 drain-time=-1s                       | quorate.drain-time
             size=1 admin-socket.enabled=true            | needs quorate.data-dir
             size=1 console.enabled=true console.port=-4 | quorate.console.port
             size=1 console.enabled=true console.address=192.0.2.1 | needs quorate.console.password

@@ -1,0 +1,122 @@
+package org.quorate.spring;
+
+import static org.quorate.spring.PropertyErrors.checked;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.quorate.ClusterManager;
+import org.quorate.Member;
+import org.quorate.NodeId;
+import org.quorate.ServiceStatus;
+import org.quorate.ServiceStatus.Service;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+
+/**
+ * Moves the node's services away when the context begins to close, while the web server, the executors and all other
+ * beans still work.
+ *
+ * <p>A lifecycle phase would be too late, because executors reject tasks from this event on. It would also run when a
+ * context is only stopped or paused, and a drain cannot be taken back.
+ */
+final class NodeDrain implements ApplicationListener<ContextClosedEvent>, Ordered {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);
+    private static final long LOOK_MILLIS = 50;
+    private static final long ANSWER_SECONDS = 5;
+    /** If nothing moves for so long, placement rules keep the services here, which the offers do not show. */
+    private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final ConfigurableApplicationContext context;
+    private final Duration time;
+
+    NodeDrain(ConfigurableApplicationContext context, Duration time) {
+        checked("quorate.drain-time", () -> ClusterManager.builder().drainTime(time));
+        this.context = context;
+        this.time = time;
+    }
+
+    /** Leaders resign first. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE + 1;
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (!event.getApplicationContext().equals(context) || time.isZero()) return;
+        for (String name : context.getBeanNamesForType(ClusterManager.class, false, false))
+            if (endsWithContext(name) && context.getBeanFactory().getSingleton(name) instanceof ClusterManager node)
+                drain(node);
+    }
+
+    private boolean endsWithContext(String bean) {
+        return context.containsBeanDefinition(bean)
+                && !"".equals(context.getBeanFactory().getBeanDefinition(bean).getDestroyMethodName());
+    }
+
+    private void drain(ClusterManager node) {
+        if (node.whenClosed().isDone()) return;
+        CompletableFuture<List<String>> drained = node.drain(time);
+        try {
+            long deadline = System.nanoTime() + time.toNanos();
+            long lastMove = System.nanoTime();
+            while (!isDoneSoon(drained) && System.nanoTime() - deadline < 0) {
+                List<Service> leaving = ableToLeave(node);
+                if (leaving.stream().anyMatch(each -> each.state() == ServiceStatus.State.MOVING))
+                    lastMove = System.nanoTime();
+                if (leaving.isEmpty() || System.nanoTime() - lastMove > STANDSTILL_NANOS) return;
+            }
+            List<String> lost = drained.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            if (!lost.isEmpty())
+                LOG.warn(
+                        "the services {} have lost their state; if they needed longer, raise quorate.drain-time", lost);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException failure) {
+            LOG.warn("the services have not all moved away; stopping anyway", failure);
+        }
+    }
+
+    private static boolean isDoneSoon(CompletableFuture<?> future) throws InterruptedException, ExecutionException {
+        try {
+            future.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException notYet) {
+            return false;
+        }
+    }
+
+    /** Returns the services of this node that another member offers. The others run until the node closes. */
+    private static List<Service> ableToLeave(ClusterManager node)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (!node.isQuorate()) return List.of();
+        ServiceStatus status = node.services().status().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+        Map<String, List<NodeId>> offers = node.services().offers().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+        NodeId self = node.self().id();
+        List<NodeId> others = node.view().members().stream()
+                .filter(each -> !each.id().equals(self) && !status.maintenance().contains(each.name()))
+                .map(Member::id)
+                .toList();
+        return status.services().stream()
+                .filter(each -> each.holder()
+                        .filter(holder -> holder.node().equals(self))
+                        .isPresent())
+                .filter(each ->
+                        offers.getOrDefault(each.name(), List.of()).stream().anyMatch(others::contains))
+                .toList();
+    }
+}

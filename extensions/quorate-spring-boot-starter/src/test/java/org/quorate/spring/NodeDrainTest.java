@@ -1,0 +1,136 @@
+package org.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.spring.Applications.patiently;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.ClusterManager;
+import org.quorate.Lease;
+import org.quorate.MovableTask;
+import org.quorate.SingletonOptions;
+import org.quorate.SingletonService;
+import org.quorate.testing.TestCluster;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+
+/** A context that closes moves its services away. Its drain time is longer than a test, and the nodes have none. */
+@Timeout(120)
+class NodeDrainTest {
+    private static final SingletonOptions FIRST = SingletonOptions.DEFAULT.prefer("node-1");
+
+    @AutoClose
+    private final TestCluster cluster = TestCluster.start(
+            2, (id, node) -> node.leaseTime(Duration.ofMinutes(5)).drainTime(Duration.ZERO));
+
+    private final ClusterManager node = cluster.node(1);
+    private final List<String> starts = new CopyOnWriteArrayList<>();
+    private final ApplicationContextRunner application = Applications.with("quorate.drain-time=1h")
+            .withBean(ClusterManager.class, () -> node)
+            .withBean(ThreadPoolTaskExecutor.class);
+
+    @Test
+    void theStateIsHandedOverWhileExecutorsStillTakeTasks() {
+        application.run(context -> {
+            ThreadPoolTaskExecutor executor = context.getBean(ThreadPoolTaskExecutor.class);
+            offer(() -> executor.submit(() -> 42).get());
+
+            context.stop();
+            context.start();
+            assertThat(node.services().offers().join().get("cache")).hasSize(2);
+        });
+
+        patiently().untilAsserted(() -> assertThat(starts).containsExactly("without state", "with 42"));
+    }
+
+    @Test
+    void aServiceThatNobodyElseOffersDoesNotDelayTheShutdown() {
+        application.run(context -> {
+            List<String> lonely = new CopyOnWriteArrayList<>();
+            node.singleton("lonely", FIRST, new Cache(() -> 1, lonely));
+            SingletonService second = cluster.node(2).singleton("lonely", FIRST, new Cache(() -> 1, lonely));
+            patiently().until(() -> !lonely.isEmpty());
+            second.close(); // it has only spared the wait for all nodes
+            second.whenClosed().join();
+            offer(() -> 42);
+        });
+
+        assertThat(node.whenClosed()).isCompleted();
+        patiently().untilAsserted(() -> assertThat(starts).containsExactly("without state", "with 42"));
+    }
+
+    @Test
+    void aNodeWithoutQuorumDoesNotDelayTheShutdown() {
+        application.run(context -> {
+            offer(() -> 42);
+            cluster.partition(1);
+        });
+
+        assertThat(node.whenClosed()).isCompleted();
+        assertThat(starts).containsExactly("without state");
+    }
+
+    @Test
+    void aNodeThatOutlivesTheContextKeepsItsServices() {
+        Applications.on(node).run(context -> offer(() -> 42));
+
+        node.store().latest().join();
+        assertThat(node.services().offers().join().get("cache")).hasSize(2);
+        assertThat(starts).containsExactly("without state");
+    }
+
+    private void offer(Callable<Integer> state) {
+        cluster.nodes().forEach(each -> each.singleton("cache", FIRST, new Cache(state, starts)));
+        patiently().until(() -> !starts.isEmpty());
+    }
+
+    private record Cache(Callable<Integer> state, List<String> starts) implements MovableTask {
+        @Override
+        public AutoCloseable start(Lease lease) {
+            starts.add("without state");
+            return () -> {};
+        }
+
+        @Override
+        public Departure depart() {
+            return new Departure() {
+                @Override
+                public void finish(OutputStream out) throws Exception {
+                    out.write(state.call());
+                }
+
+                @Override
+                public void cancel() {}
+            };
+        }
+
+        @Override
+        public Arrival arrive() {
+            return new Arrival() {
+                private int received;
+
+                @Override
+                public void receive(InputStream in) throws IOException {
+                    received = in.read();
+                }
+
+                @Override
+                public AutoCloseable start(Lease lease) {
+                    starts.add("with " + received);
+                    return () -> {};
+                }
+
+                @Override
+                public void cancel() {}
+            };
+        }
+    }
+}
