@@ -23,7 +23,7 @@ x-replica: &replica
     timeout: 10s
     retries: 2
     start_period: 60s
-  stop_grace_period: 60s
+  stop_grace_period: 90s           # to move services, leave the cluster and close
   restart: unless-stopped
 
 services:

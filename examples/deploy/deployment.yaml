@@ -37,7 +37,7 @@ spec:
     metadata:
       labels: { app: orders }
     spec:
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 90   # to move services, leave the cluster and close
       securityContext: { runAsNonRoot: true, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch }
       topologySpreadConstraints:
         - maxSkew: 1

@@ -26,7 +26,7 @@ class ManifestTest {
             assertThat(each.option("--data-dir")).startsWith(Pods.VOLUME);
             assertThat(each.option("--secret-file")).startsWith(Pods.SECRETS);
             assertThat(each.readinessProbe()).containsExactly("ready", "--data-dir=" + each.option("--data-dir"));
-            assertThat(each.grace()).hasSeconds(60);
+            assertThat(each.grace()).hasSeconds(90);
         }
     }
 
