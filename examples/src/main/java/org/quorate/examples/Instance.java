@@ -25,9 +25,9 @@ public final class Instance {
         if (args.length == 2) builder.createIfAbsent(cluster);
         else builder.joinIfAbsent(JoinRequest.of(JoinInfo.parse(args[2])).token(args[3]));
         ClusterManager node = builder.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // hands the locks over without delay
+        Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // hands services and locks over
 
-        node.whenQuorate().join();
+        node.whenReady().join();
         String info = node.admin().joinInfo().join().encode();
         String token = node.admin().createJoinToken(Duration.ofHours(1)).join();
         System.out.println("Arguments of the next instance: NAME ADDRESS " + info + " " + token);

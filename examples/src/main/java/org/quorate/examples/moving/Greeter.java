@@ -1,19 +1,16 @@
 package org.quorate.examples.moving;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.quorate.ClusterManager;
 import org.quorate.SingletonService;
 import org.quorate.examples.Instance;
 
-/** A web server that runs on one instance at a time. Type the name of an instance to move it there. */
+/** A web server that runs on one instance at a time. Type the name of an instance to move it there, with its counter. */
 public final class Greeter {
     private Greeter() {}
 
@@ -33,25 +30,6 @@ public final class Greeter {
     }
 
     static SingletonService offer(ClusterManager node, String address, Consumer<String> out) {
-        return node.singleton("greeter", lease -> {
-            HttpServer server = serve(address, "Hello from " + node.self());
-            out.accept("serving http://" + address + ":" + server.getAddress().getPort());
-            return () -> {
-                server.stop(0);
-                out.accept("stopped");
-            };
-        });
-    }
-
-    private static HttpServer serve(String address, String greeting) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(address, 0), 0);
-        server.createContext("/", exchange -> {
-            try (exchange) {
-                exchange.sendResponseHeaders(200, 0);
-                exchange.getResponseBody().write(greeting.getBytes(StandardCharsets.UTF_8));
-            }
-        });
-        server.start();
-        return server;
+        return node.singleton("greeter", new GreeterTask(address, "Hello from " + node.self(), out));
     }
 }

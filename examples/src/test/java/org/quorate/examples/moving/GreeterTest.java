@@ -21,9 +21,10 @@ import org.quorate.testkit.LoopbackAddress;
 @Timeout(120)
 class GreeterTest {
     @Test
-    void theServerStopsBeforeItStartsOnAnotherNode() throws IOException {
+    void theServerStopsBeforeItStartsOnAnotherNodeWithItsCounter() throws IOException {
         List<String> printed = new CopyOnWriteArrayList<>();
-        try (TestCluster cluster = TestCluster.start(3, (id, node) -> node.leaseTime(Duration.ofMinutes(5)))) {
+        try (TestCluster cluster = TestCluster.start(
+                3, (id, node) -> node.leaseTime(Duration.ofMinutes(5)).drainTime(Duration.ZERO))) {
             List<SingletonService> offers = cluster.nodes().stream()
                     .map(node -> Greeter.offer(node, LoopbackAddress.random(), printed::add))
                     .toList();
@@ -34,7 +35,9 @@ class GreeterTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> offers.get(0).moveTo(other).join());
             assertThat(printed).hasSize(3).element(1).isEqualTo("stopped");
-            assertThat(greeting(printed.get(2))).startsWith("Hello from " + other);
+            assertThat(greeting(printed.get(2)))
+                    .startsWith("Hello from " + other)
+                    .endsWith("visitor 2");
             assertThatThrownBy(() -> greeting(printed.get(0))).isInstanceOf(IOException.class);
         }
     }
