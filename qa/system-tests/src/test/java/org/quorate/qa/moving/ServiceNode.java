@@ -1,0 +1,88 @@
+package org.quorate.qa.moving;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.quorate.ClusterException;
+import org.quorate.ClusterManager;
+import org.quorate.JoinInfo;
+import org.quorate.JoinRequest;
+import org.quorate.SingletonOptions;
+import org.quorate.StoreReplica;
+
+/**
+ * A node that answers each line of its input, and ends with that input. It also runs on the last release, as long as it
+ * is not asked for the {@link CountingTask}.
+ */
+public final class ServiceNode {
+    private ServiceNode() {}
+
+    /** Takes a name, an address and, to join, another node's answer to {@code invite}. */
+    public static void main(String[] args) throws IOException {
+        ClusterManager.Builder builder = ClusterManager.builder()
+                .nodeName(args[0])
+                .dataDir(Path.of(args[0]))
+                .link(0, args[1]);
+        if (args.length == 2) builder.createIfAbsent("orchard");
+        else builder.joinIfAbsent(JoinRequest.of(JoinInfo.parse(args[2])).token(args[3]));
+        ClusterManager node = builder.start();
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line; (line = in.readLine()) != null; ) {
+            try {
+                System.out.println("answer " + answer(node, List.of(line.split(" "))));
+            } catch (CompletionException failed) {
+                System.out.println("answer "
+                        + (failed.getCause() instanceof ClusterException known
+                                ? known.code() + " " + known.getMessage()
+                                : failed));
+            }
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static Object answer(ClusterManager node, List<String> words) {
+        switch (words.get(0)) {
+            case "invite" -> {
+                return node.admin().joinInfo().join().encode() + " "
+                        + node.admin().createJoinToken(Duration.ofHours(1)).join();
+            }
+            case "voters" -> {
+                return node.store().status().join().replicas().stream()
+                        .filter(StoreReplica::isVoter)
+                        .count();
+            }
+            case "store" -> {
+                return node.store().latest().join().version() + " "
+                        + node.store().get("last").map(it -> it.text());
+            }
+            case "services" -> {
+                return node.services().status().join().services().stream()
+                        .map(each -> each.name() + " " + each.state() + " " + each.holder())
+                        .toList();
+            }
+            case "put" -> node.store().put("last", words.get(1)).join();
+            case "plain" ->
+                node.singleton(words.get(1), SingletonOptions.DEFAULT.prefer(words.get(2)), lease -> {
+                    System.out.println("started " + words.get(1));
+                    return () -> System.out.println("stopped " + words.get(1));
+                });
+            case "counter" -> CountingTask.offer(node, words.get(1));
+            case "hold" -> CountingTask.hold(words.get(1));
+            case "release" -> CountingTask.release();
+            case "move" -> node.services().move(words.get(1), words.get(2)).join();
+            case "begin-move" ->
+                node.services()
+                        .move(words.get(1), words.get(2))
+                        .whenComplete(
+                                (moved, failure) -> System.out.println("moved " + (failure == null ? "" : failure)));
+            default -> throw new IllegalArgumentException("unknown command " + words);
+        }
+        return "done";
+    }
+}

@@ -1,0 +1,105 @@
+package org.quorate.qa.moving;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.quorate.interop.Await;
+import org.quorate.testkit.LoopbackAddress;
+
+/** A cluster of {@link ServiceNode} processes. */
+public final class ServiceNodes implements AutoCloseable {
+    /** A line of the {@link CountingTask}. Processes of one Linux host share the clock. */
+    public record Count(long nanos, long token, long number) {}
+
+    private final Path directory;
+    private final List<Program> nodes = new ArrayList<>();
+
+    /** Starts no node. */
+    public ServiceNodes(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Starts a node of this build, and waits until its replica votes. */
+    public Program add(String name) throws IOException {
+        return start(name, Program.CLASS_PATH);
+    }
+
+    /** Same, for the library on {@code classPath}. */
+    public Program add(String name, String classPath) throws IOException, URISyntaxException {
+        Path tests = Path.of(ServiceNode.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        return start(name, classPath + File.pathSeparator + tests);
+    }
+
+    private Program start(String name, String classPath) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(name, LoopbackAddress.random()));
+        if (!nodes.isEmpty())
+            arguments.addAll(List.of(nodes.get(0).ask("invite").split(" ")));
+        Program node = new Program(directory, classPath, ServiceNode.class, arguments, line -> {});
+        nodes.add(node);
+        Await.until(
+                Program.LONG,
+                name + " votes",
+                node::toString,
+                () -> node.ask("voters").equals("" + nodes.size()));
+        return node;
+    }
+
+    /** Waits until the counter has run on {@code node} a few more times. */
+    public void awaitCounts(Program node) {
+        int goal = node.lines("count ").size() + 5;
+        Await.until(
+                Program.LONG,
+                "the counter runs",
+                nodes::toString,
+                () -> node.lines("count ").size() >= goal);
+    }
+
+    /** Returns the counts of all nodes by time, and checks that no instance has acted after a later one. */
+    public List<Count> counts() {
+        List<Count> all = nodes.stream()
+                .flatMap(node -> node.lines("count ").stream())
+                .map(line -> line.split(" "))
+                .map(words -> new Count(Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2])))
+                .sorted(Comparator.comparingLong(Count::nanos))
+                .toList();
+        assertThat(all).extracting(Count::token).isNotEmpty().isSorted();
+        return all;
+    }
+
+    /** Returns how often the counter has begun at 1 again, and checks that it has otherwise always grown by one. */
+    public int losses() {
+        List<Count> all = counts();
+        int losses = 0;
+        for (int i = 1; i < all.size(); i++) {
+            Count former = all.get(i - 1);
+            Count next = all.get(i);
+            if (next.number() == 1 && next.token() != former.token()) losses++;
+            else assertThat(next.number()).as("after %s", former).isEqualTo(former.number() + 1);
+        }
+        return losses;
+    }
+
+    /** Returns the longest time between two counts. */
+    long longestPauseMillis() {
+        List<Count> all = counts();
+        long longest = 0;
+        for (int i = 1; i < all.size(); i++)
+            longest = Math.max(longest, all.get(i).nanos() - all.get(i - 1).nanos());
+        return longest / 1_000_000;
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(Program::close);
+    }
+}
