@@ -23,6 +23,11 @@ class DocumentedCodeTest {
     /** What the pages take for granted. */
     private static final String FRAME = """
             import static org.junit.jupiter.api.Assertions.*;
+            import java.io.DataInputStream;
+            import java.io.DataOutputStream;
+            import java.io.IOException;
+            import java.io.InputStream;
+            import java.io.OutputStream;
             import java.nio.file.Files;
             import java.nio.file.Path;
             import java.time.Duration;
