@@ -20,7 +20,7 @@ import org.quorate.interop.Await;
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
-class HandOverFaultsTest {
+class HandoverProcessesTest {
     private ServiceNodes nodes;
     private Program source;
     private Program target;
