@@ -56,7 +56,8 @@ public interface ClusterAdmin {
     /**
      * Removes this node from the cluster, which undoes creating or joining it: the other members remove it from the
      * node list, it stops, and its files are moved to a backup. With {@link ChangeOptions#force}, it leaves even if the
-     * other members do not respond; remove it there afterwards.
+     * other members do not respond; remove it there afterwards. A node that was removed cannot hand its services over, so
+     * call {@link ClusterManager#drain} first if it runs a {@link MovableTask}.
      */
     CompletableFuture<ChangeReport> leave();
 
