@@ -148,4 +148,9 @@ public interface ClusterAdmin {
      * the result of other nodes.
      */
     CompletableFuture<ReloadReport> reload();
+
+    /** Like {@link #reload}, but on this node alone. For a node that has missed a reload of the others. */
+    default CompletableFuture<ReloadReport> reloadHere() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("reloadHere"));
+    }
 }

@@ -342,6 +342,14 @@ public interface ClusterManager extends AutoCloseable {
         Builder config(Path corosyncConf);
 
         /**
+         * Like {@link #config(Path)}, for a file that another program keeps current, and with the key file {@code key}. A
+         * node whose file is outdated waits 20 seconds for a reload before it stops.
+         */
+        default Builder followConfig(Path corosyncConf, Path key) {
+            throw new UnsupportedOperationException("followConfig");
+        }
+
+        /**
          * Lets the start wait until this host has one of the node's addresses, as when DHCP is slow. After the timeout,
          * it fails as it does by default at once: with {@link ClusterException.Code#ADDRESS_NOT_LOCAL}. Cancelling
          * {@link #startAsync} ends the wait.
