@@ -23,6 +23,7 @@
     <module>cluster-quorum</module>
     <module>cluster-core</module>
     <module>extensions/cluster-testkit</module>
+    <module>extensions/cluster-proxmox</module>
     <module>extensions/cluster-agent</module>
     <module>extensions/cluster-console</module>
     <module>extensions/cluster-cli</module>
@@ -122,6 +123,11 @@
       <dependency>
         <groupId>org.quorate</groupId>
         <artifactId>cluster-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>cluster-proxmox</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
