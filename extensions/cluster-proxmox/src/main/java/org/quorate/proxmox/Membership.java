@@ -1,0 +1,172 @@
+package org.quorate.proxmox;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.quorate.ClusterException;
+import org.quorate.ClusterListener;
+import org.quorate.ClusterManager;
+import org.quorate.GroupMember;
+import org.quorate.Member;
+import org.quorate.Quorum;
+import org.quorate.View;
+import org.quorate.proxmox.pmxcfs.FilesEngine;
+import org.quorate.proxmox.pmxcfs.GuestPath;
+import org.quorate.proxmox.pmxcfs.Inode;
+import org.quorate.proxmox.pmxcfs.Input;
+import org.quorate.proxmox.pmxcfs.StatisticsEngine;
+
+/** A running node's part in pmxcfs: builds the parts, and passes them the events of the node. Thread-safe. */
+final class Membership implements ClusterListener {
+    private static final String HA_RESOURCES = "ha/resources.cfg";
+
+    /** What the application has switched on. */
+    record Options(boolean allowsWrites, boolean showsSecrets, boolean hasStatistics) {}
+
+    private final ClusterManager node;
+    private final Options options;
+    private final Threads threads;
+    private final GroupDriver<FilesEngine> files;
+    private final GroupDriver<StatisticsEngine> statistics;
+    private final ConfigFollower config;
+    private final Watches watches;
+    private final Replica replica;
+    private final Changes changes;
+    private final Locks locks;
+    private volatile boolean hasLowerNode;
+    private boolean wantsStatistics; // guarded by files
+
+    /** Joins nothing before {@link #start}. */
+    Membership(ClusterManager node, ConfigFile configFile, Options options) {
+        this.node = node;
+        this.options = options;
+        threads = new Threads(node.self().id());
+        files = new GroupDriver<>(
+                node, FilesEngine.GROUP, new FilesEngine(Runtime.getRuntime().maxMemory() / 4), threads);
+        statistics = new GroupDriver<>(node, StatisticsEngine.GROUP, new StatisticsEngine(), threads);
+        config = new ConfigFollower(configFile, () -> node.admin().reloadHere(), threads);
+        watches = new Watches(new PathRules(options.showsSecrets), threads);
+        replica = new Replica(files, watches, threads, Clock.systemUTC(), config::changed, this::decideOnStatistics);
+        changes = new Changes(replica, node.self().id());
+        locks = new Locks(replica, changes, threads, System::nanoTime);
+    }
+
+    void start() {
+        files.connect(replica);
+        files.accept(new Input.Wanted(true, ""));
+        Future<?> unused = threads.every(Guard.PERIOD, new Guard(node, List.of(files, statistics)));
+        unused = threads.every(Locks.RENEWAL, locks::renew);
+        node.addListener(this);
+    }
+
+    /** Returns the files for the application. */
+    ProxmoxFiles files() {
+        return files(options.allowsWrites);
+    }
+
+    /** Returns the files for one caller, who may write if it says so. */
+    ProxmoxFiles files(boolean allowsWrites) {
+        return new FilesHandle(replica, watches, changes, locks, new PathRules(options.showsSecrets), allowsWrites);
+    }
+
+    @Override
+    public void onView(View view) {
+        hasLowerNode = view.members().stream()
+                .anyMatch(each -> each.id().compareTo(node.self().id()) < 0);
+        onQuorumChange(view.quorum());
+    }
+
+    @Override
+    public void onQuorumChange(Quorum quorum) {
+        Input ring = new Input.Ring(quorum.isQuorate(), hasLowerNode);
+        files.accept(ring);
+        statistics.accept(ring);
+    }
+
+    @Override
+    public void onClose(Optional<ClusterException> failure) {
+        threads.execute(this::close);
+    }
+
+    /** Proxmox shows the members of that group as online, and its HA manager would recover guests onto this node. */
+    private void decideOnStatistics() {
+        boolean isSafe = options.hasStatistics
+                && files.read(engine -> {
+                    Inode resources = engine.tree().find(HA_RESOURCES);
+                    return engine.isFollowing()
+                            && (resources == null
+                                    || ISO_8859_1
+                                            .decode(resources.content())
+                                            .toString()
+                                            .isBlank());
+                });
+        if (isSafe != wantsStatistics)
+            statistics.accept(new Input.Wanted(isSafe, HA_RESOURCES + " may have services, which must not move here"));
+        wantsStatistics = isSafe;
+    }
+
+    List<NodeInfo> nodes() {
+        List<GroupMember> online = files.read(FilesEngine::members);
+        View view = node.view();
+        return Stream.concat(view.members().stream(), view.quorum().missing().stream())
+                .sorted(Comparator.comparing(Member::id))
+                .map(each -> new NodeInfo(
+                        each.name(),
+                        each.id(),
+                        online.stream().anyMatch(member -> member.node().equals(each.id())),
+                        statistics
+                                .read(engine -> engine.ofNode(statistics.nowNanos(), each.name()))
+                                .map(fields -> new StatisticsLine(fields).ofNode())))
+                .toList();
+    }
+
+    List<Guest> guests() {
+        return replica.tree().guests().values().stream()
+                .filter(each -> each.id() <= Integer.MAX_VALUE) // Proxmox's tools end at 999,999,999
+                .map(this::describe)
+                .toList();
+    }
+
+    private Guest describe(GuestPath guest) {
+        Guest.Kind kind = switch (guest.kind()) {
+            case "lxc" -> Guest.Kind.LXC;
+            case "openvz" -> Guest.Kind.OPENVZ;
+            default -> Guest.Kind.QEMU;
+        };
+        return new Guest(
+                (int) guest.id(),
+                kind,
+                guest.node(),
+                guest.path(),
+                statistics
+                        .read(engine -> engine.ofGuest(statistics.nowNanos(), guest.id()))
+                        .map(fields -> new StatisticsLine(fields).ofGuest()));
+    }
+
+    /** Gives the locks back and leaves the groups. Blocks for up to two seconds. Idempotent. */
+    void close() {
+        await(locks.close());
+        replica.close();
+        config.close();
+        threads.close();
+    }
+
+    private static void await(CompletableFuture<?> released) {
+        try {
+            released.get(1, TimeUnit.SECONDS);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException unreleased) {
+            // they expire
+        }
+    }
+}
