@@ -149,7 +149,11 @@ public interface ClusterAdmin {
      */
     CompletableFuture<ReloadReport> reload();
 
-    /** Like {@link #reload}, but on this node alone. For a node that has missed a reload of the others. */
+    /**
+     * Makes this node alone read its configuration again, after it has missed a {@link #reload} of the others; see
+     * {@link ClusterManager.Builder#followConfig}. Needs neither quorum nor other nodes. Completes and fails like
+     * {@code reload}; a node that the file no longer lists stops.
+     */
     default CompletableFuture<ReloadReport> reloadHere() {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("reloadHere"));
     }

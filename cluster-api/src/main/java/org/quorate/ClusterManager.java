@@ -342,8 +342,13 @@ public interface ClusterManager extends AutoCloseable {
         Builder config(Path corosyncConf);
 
         /**
-         * Like {@link #config(Path)}, for a file that another program keeps current, and with the key file {@code key}. A
-         * node whose file is outdated waits 20 seconds for a reload before it stops.
+         * Like {@link #config(Path)}, for a file that the application or another program keeps current. The key comes
+         * from the file {@code key}, whatever the configuration names; other users must not be able to read it. Each
+         * reload reads both files again, so replace them atomically.
+         *
+         * <p>If the others have a higher {@code config_version}, the node stays in the ring for 20 seconds, in which
+         * the application can fetch their file and call {@link ClusterAdmin#reloadHere}. Otherwise it stops with {@link
+         * ClusterException.Code#CONFIG_VERSION_MISMATCH}.
          */
         default Builder followConfig(Path corosyncConf, Path key) {
             throw new UnsupportedOperationException("followConfig");

@@ -38,12 +38,16 @@ public final class ConfFileSource implements ConfigurationSource {
         return followsCluster;
     }
 
-    /**
-     * Accepts settings that only prevent a start, with a warning: Corosync daemons in the same ring apply them, too.
-     */
     @Override
     public Fresh read() {
         CorosyncConf read = ConfFile.read(file);
+        return new Fresh(reloaded(read, file), ConfFile.key(read));
+    }
+
+    /**
+     * Accepts settings that only prevent a start, with a warning: Corosync daemons in the same ring apply them, too.
+     */
+    static ClusterConfig reloaded(CorosyncConf read, Path file) {
         ClusterConfig config = read.toClusterConfig();
         try {
             List<String> unused = StartCheck.warnings(config);
@@ -53,6 +57,6 @@ public final class ConfFileSource implements ConfigurationSource {
                     file,
                     refused.getMessage());
         }
-        return new Fresh(config, ConfFile.key(read));
+        return config;
     }
 }

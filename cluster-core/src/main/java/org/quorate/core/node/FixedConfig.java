@@ -14,6 +14,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.LocalNodeFinder;
+import org.quorate.core.files.ConfFile;
 import org.quorate.core.runtime.NodeSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,16 @@ record FixedConfig(OptionalInt nodeId, String nodeName, Optional<Path> dataDir, 
         } finally {
             Arrays.fill(key, (byte) 0);
         }
+    }
+
+    /** Returns the settings of a node whose corosync.conf another program keeps current. Blocks. */
+    NodeSettings following(Path corosyncConf, Path keyFile) {
+        ValidatedConf read = ValidatedConf.of(ConfFile.read(corosyncConf), corosyncConf.toString());
+        for (String warning : read.warnings()) LOG.warn("{}", warning);
+        NodeId self = self(read.config(), corosyncConf.toString());
+        FollowedConf source = new FollowedConf(corosyncConf, keyFile);
+        return new NodeSettings(
+                read.config(), self, source.key(read.conf()), dataDir.or(read.conf()::stateDir), Optional.of(source));
     }
 
     private String wanted() {

@@ -215,6 +215,11 @@ final class NodeAdmin implements ClusterAdmin {
         return node.reload();
     }
 
+    @Override
+    public CompletableFuture<ReloadReport> reloadHere() {
+        return node.reloadHere();
+    }
+
     private static int millis(Duration duration) {
         long millis = duration.toMillis();
         if (millis < 0 || millis > Integer.MAX_VALUE)

@@ -185,6 +185,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     @Override
+    public NodeBuilder followConfig(Path corosyncConf, Path key) {
+        Objects.requireNonNull(corosyncConf, "corosyncConf");
+        Objects.requireNonNull(key, "key");
+        this.config = fixed -> fixed.following(corosyncConf, key);
+        return this;
+    }
+
+    @Override
     public NodeBuilder awaitAddress(Duration timeout) {
         if (timeout.isNegative()) throw new IllegalArgumentException("the time to wait for an address is negative");
         this.addressTimeout = timeout;

@@ -39,7 +39,7 @@ public record ValidatedConf(CorosyncConf conf, ClusterConfig config, byte[] key,
         return of(CorosyncConf.parse(text, sourceName), sourceName);
     }
 
-    private static ValidatedConf of(CorosyncConf conf, String sourceName) {
+    static ValidatedConf of(CorosyncConf conf, String sourceName) {
         ClusterConfig config = conf.toClusterConfig();
         List<String> warnings = new ArrayList<>(conf.warnings());
         try {

@@ -1,0 +1,120 @@
+package org.quorate.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
+import org.quorate.testkit.FreePort;
+
+/** Nodes on loopback whose corosync.conf, in the form that Proxmox VE writes, is kept current by the application. */
+@Timeout(120)
+class FollowConfigTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path top;
+
+    private final int port = FreePort.udp();
+    private Path key;
+
+    @BeforeEach
+    void writeKey() throws IOException {
+        key = Files.write(top.resolve("secret"), new byte[256]);
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
+    }
+
+    private Path conf(int node) {
+        return top.resolve("corosync-" + node + ".conf");
+    }
+
+    private void write(int node, int version, int... listed) throws IOException {
+        StringBuilder text = new StringBuilder("logging {\n debug: off\n to_syslog: yes\n}\nnodelist {\n");
+        for (int id : listed)
+            text.append("node {\n name: hp%d\n nodeid: %<d\n quorum_votes: 1\n ring0_addr: 127.0.35.%<d\n}\n"
+                    .formatted(id));
+        Files.writeString(conf(node), text + """
+                }
+                quorum {
+                  provider: corosync_votequorum
+                }
+                totem {
+                  cluster_name: prod-central
+                  config_version: %d
+                  interface {
+                    linknumber: 0
+                    mcastport: %d
+                  }
+                  ip_version: ipv4-6
+                  link_mode: passive
+                  secauth: on
+                  token_coefficient: 125
+                  version: 2
+                }
+                """.formatted(version, port));
+    }
+
+    private ClusterManager.Builder node(int id) {
+        return ClusterManager.builder()
+                .dataDir(top.resolve("data-" + id))
+                .nodeName("hp" + id)
+                .nodeId(id)
+                .followConfig(conf(id), key);
+    }
+
+    private static void awaitMembers(ClusterManager node, int count) {
+        await().atMost(PATIENCE).until(() -> node.view().members().size() == count);
+    }
+
+    @Test
+    void anOutdatedNodeStaysInTheRingAndReloadsAlone() throws IOException {
+        write(1, 4, 1, 2);
+        write(2, 3, 1, 2);
+        try (ClusterManager current = node(1).start();
+                ClusterManager outdated = node(2).start()) {
+            awaitMembers(outdated, 2);
+            write(1, 5, 1, 2);
+            write(2, 4, 1, 2);
+            outdated.admin().reloadHere().join();
+            assertThat(outdated.status().join().configVersion()).isEqualTo(4);
+
+            outdated.store().put("after", new byte[1]).join();
+            assertThat(current.status().join().configVersion()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aReloadOfTheClusterReadsTheFileAgain() throws IOException {
+        write(1, 3, 1, 2);
+        write(2, 3, 1, 2);
+        try (ClusterManager one = node(1).start();
+                ClusterManager two = node(2).start()) {
+            awaitMembers(one, 2);
+            write(1, 4, 1, 2, 3);
+            write(2, 4, 1, 2, 3);
+            one.admin().reload().join();
+            await().atMost(PATIENCE).until(() -> two.quorum().expectedVotes() == 3);
+        }
+    }
+
+    @Test
+    void aMissingKeyIsNamed() throws IOException {
+        write(1, 3, 1);
+        Files.delete(key);
+        assertThatThrownBy(() -> node(1).start())
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.code()).isEqualTo(Code.KEY_UNUSABLE))
+                .hasMessageContaining(key.toString());
+    }
+}
