@@ -11,10 +11,10 @@ import org.quorate.proxmox.pmxcfs.Input;
  * limit, and stop all writes. Runs on the timer.
  */
 final class Guard implements Runnable {
-    static final Duration PERIOD = Duration.ofMillis(500);
+    static final Duration PERIOD = Duration.ofMillis(300);
 
     /** Counting checks, not time, keeps a pause of the whole process from looking like a listener that hangs. */
-    private static final int MAX_LATE_CHECKS = 3;
+    private static final int MAX_LATE_CHECKS = 5;
 
     private final ClusterManager node;
     private final List<GroupDriver<?>> drivers;

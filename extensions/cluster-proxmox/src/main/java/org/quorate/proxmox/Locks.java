@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -70,9 +71,13 @@ final class Locks {
         return request.result;
     }
 
-    /** Renews all locks. */
-    void renew() {
-        held.forEach(Held::renew);
+    /** Renews all locks. Completes when each has its result. */
+    CompletableFuture<?> renew() {
+        return forAll(Held::renew);
+    }
+
+    private CompletableFuture<?> forAll(Function<Held, CompletableFuture<?>> action) {
+        return CompletableFuture.allOf(List.copyOf(held).stream().map(action).toArray(CompletableFuture<?>[]::new));
     }
 
     /** Rejects the requests that wait, and gives the locks back. */
@@ -80,8 +85,7 @@ final class Locks {
         for (Request each : waiting)
             threads.execute(
                     () -> each.result.completeExceptionally(new ClusterException(Code.CLOSED, "the node has stopped")));
-        return CompletableFuture.allOf(
-                List.copyOf(held).stream().map(Held::release).toArray(CompletableFuture<?>[]::new));
+        return forAll(Held::release);
     }
 
     private final class Request {
@@ -181,13 +185,13 @@ final class Locks {
             return !hasEnded;
         }
 
-        void renew() {
+        CompletableFuture<?> renew() {
             Inode present = replica.tree().find(path);
-            if (present == null || !isValid()) return;
+            if (present == null || !isValid()) return CompletableFuture.completedFuture(null);
             long sentNanos = nanos.getAsLong();
             // the daemons refuse a time that goes back
             long seconds = Math.max(replica.seconds(), present.stamp().seconds());
-            Future<?> unused = replica.submit(Operation.touch(path, seconds)).thenAccept(answer -> {
+            return replica.submit(Operation.touch(path, seconds)).thenAccept(answer -> {
                 synchronized (this) {
                     if (answer.result() == Result.DONE && isValid() && sentNanos - renewedNanos > 0)
                         renewedNanos = sentNanos;

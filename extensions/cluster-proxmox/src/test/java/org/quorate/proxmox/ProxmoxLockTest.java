@@ -1,0 +1,71 @@
+package org.quorate.proxmox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.ClusterManager;
+import org.quorate.proxmox.pmxcfs.FakePmxcfs;
+import org.quorate.proxmox.pmxcfs.FilesEngine;
+import org.quorate.proxmox.pmxcfs.Input;
+import org.quorate.testing.TestCluster;
+
+/** The times of a lock, on a clock of the test. */
+@Timeout(120)
+class ProxmoxLockTest {
+    private final AtomicLong seconds = new AtomicLong();
+
+    @Test
+    void aLockIsValidForAMinuteAfterItsLastRenewalWasSent() {
+        try (TestCluster cluster = TestCluster.start(2);
+                FakePmxcfs daemon = new FakePmxcfs(cluster.node(1))) {
+            daemon.mkdirs("priv/lock");
+            ClusterManager node = cluster.node(2);
+            Threads threads = new Threads(node.self().id());
+            try {
+                GroupDriver<FilesEngine> driver =
+                        new GroupDriver<>(node, FilesEngine.GROUP, new FilesEngine(1 << 20), threads);
+                Replica replica = new Replica(
+                        driver,
+                        new Watches(new PathRules(false), threads),
+                        threads,
+                        Clock.systemUTC(),
+                        change -> {},
+                        () -> {});
+                driver.connect(replica);
+                driver.accept(new Input.Ring(true, true));
+                driver.accept(new Input.Wanted(true, ""));
+                replica.whenCurrent().join();
+                Changes changes = new Changes(replica, node.self().id());
+                Locks locks = new Locks(
+                        replica,
+                        changes,
+                        threads,
+                        () -> Duration.ofSeconds(seconds.get()).toNanos());
+                ProxmoxLock lock = locks.acquire("a", Duration.ZERO).join();
+
+                seconds.set(50);
+                locks.renew().join();
+                seconds.set(109);
+                assertThat(lock.isValid()).isTrue();
+                seconds.set(110);
+                assertThat(lock.isValid()).isFalse();
+
+                long version = replica.tree().version();
+                locks.renew().join();
+                lock.release().join();
+                changes.createDirectory("later").join();
+                await().until(() -> daemon.read("later").isPresent());
+                assertThat(daemon.tree().version())
+                        .as("neither renewed nor deleted")
+                        .isEqualTo(version + 1);
+            } finally {
+                threads.close();
+            }
+        }
+    }
+}
