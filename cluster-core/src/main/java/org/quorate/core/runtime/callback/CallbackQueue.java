@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
 import org.quorate.core.system.OwnThread;
@@ -120,6 +121,21 @@ public final class CallbackQueue implements Callbacks {
             lock.unlock();
         }
         schedule();
+    }
+
+    /** Removes the waiting callbacks that have become pointless, if the queue slows down the ring. */
+    public void discard(Predicate<Runnable> isPointless) {
+        if (backpressure == 0) return;
+        boolean changed;
+        lock.lock();
+        try {
+            waiting.removeIf(each -> isPointless.test(each.task));
+            waitingBytes = waiting.stream().mapToLong(Entry::bytes).sum();
+            changed = backpressure > bounds.backpressureToKeep(waiting.size(), waitingBytes) && lowerBackpressure();
+        } finally {
+            lock.unlock();
+        }
+        if (changed) backpressureChanged.run();
     }
 
     /** Returns how much the ring should slow down: 0 is full speed, 8 stops new messages. */

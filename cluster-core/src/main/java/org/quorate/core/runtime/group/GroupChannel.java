@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -60,6 +61,11 @@ public final class GroupChannel {
     /** Queues a callback that holds a message of {@code bytes}. On the event loop. */
     void post(int bytes, Runnable callback) {
         messageCallbacks.post(bytes, callback);
+    }
+
+    /** See {@link CallbackQueue#discard}. */
+    void discard(Predicate<Runnable> isPointless) {
+        callbacks.discard(isPointless);
     }
 
     /** Queues a callback that completes a future. */

@@ -54,6 +54,15 @@ final class GroupHandle implements Group {
         this.loopListener = new Callbacks(listener);
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Delivery(GroupHandle member, GroupListener listener, GroupMember sender, byte[] payload)
+            implements Runnable {
+        @Override
+        public void run() {
+            if (!member.isClosed()) listener.onMessage(new GroupMessage(sender, payload));
+        }
+    }
+
     /** Forwards events as callbacks, until the application closes the member. */
     private final class Callbacks implements LoopListener {
         private final GroupListener listener;
@@ -73,9 +82,7 @@ final class GroupHandle implements Group {
 
         @Override
         public void message(GroupMember sender, byte[] payload) {
-            channel.post(payload.length, () -> {
-                if (!closed.get()) listener.onMessage(new GroupMessage(sender, payload));
-            });
+            if (!closed.get()) channel.post(payload.length, new Delivery(GroupHandle.this, listener, sender, payload));
         }
 
         @Override
@@ -145,7 +152,11 @@ final class GroupHandle implements Group {
 
     @Override
     public CompletableFuture<Void> leave() {
-        if (closed.compareAndSet(false, true)) channel.leave(name, number, left);
+        if (closed.compareAndSet(false, true)) {
+            // behind a listener that hangs, these would hold up the ring, and with it the leave
+            channel.discard(each -> each instanceof Delivery message && message.member.isClosed());
+            channel.leave(name, number, left);
+        }
         return channel.future(left);
     }
 

@@ -61,6 +61,24 @@ class CallbackQueueTest {
         assertThat(queue.post(mib, () -> {})).isTrue();
     }
 
+    @Test
+    void discardedCallbacksEndTheBackpressureAndTheOthersKeepTheirOrder() {
+        ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        int[] changes = {0};
+        CallbackQueue queue = new CallbackQueue(NODE, BOUNDS, Optional.of(tasks::add), () -> false, () -> changes[0]++);
+        Runnable pointless = () -> ran.add(0);
+        queue.post(1, () -> ran.add(1));
+        while (queue.backpressure() < 8) queue.post(1 << 20, pointless);
+        queue.post(1, () -> ran.add(2));
+
+        queue.discard(pointless::equals);
+
+        assertThat(queue.backpressure()).isZero();
+        assertThat(changes[0]).isEqualTo(9);
+        tasks.remove().run();
+        assertThat(ran).containsExactly(1, 2);
+    }
+
     /** With what a heap of 64 MiB gives: 16 MiB, the backpressure at 2 and then every 0.75. */
     @Test
     void aSmallHeapHasSmallBoundsWithTheSameSteps() {

@@ -1,0 +1,51 @@
+package org.quorate.core.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.quorate.Group;
+import org.quorate.testing.TestCluster;
+
+/** A member whose listener hangs stops the ring only until it leaves. */
+@Tag("long")
+@Timeout(120)
+class LeavingMemberTest {
+    @Test
+    void itsWaitingMessagesNoLongerHoldUpTheOthers() throws Exception {
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        try (TestCluster cluster = TestCluster.start(2)) {
+            Group sender = cluster.node(1).joinGroup("g", message -> {});
+            Group slow = cluster.node(2).joinGroup("g", message -> gate.join());
+            await().atMost(Duration.ofMinutes(1)).until(() -> sender.members().size() == 2);
+            CompletableFuture<Void> held = sendUntilHeldUp(sender);
+
+            slow.close();
+
+            held.get();
+            await().atMost(Duration.ofMinutes(1)).until(() -> sender.members().size() == 1);
+            gate.complete(null);
+            assertThat(cluster.node(2).status().get().counters()).containsEntry("ring.backpressure-given-up", 0L);
+        } finally {
+            gate.complete(null);
+        }
+    }
+
+    /** A busy machine can only make this return too early. */
+    private static CompletableFuture<Void> sendUntilHeldUp(Group sender) throws Exception {
+        while (true) {
+            CompletableFuture<Void> sent = sender.send(new byte[Group.MAX_MESSAGE_BYTES]);
+            try {
+                sent.get(1, TimeUnit.SECONDS);
+            } catch (TimeoutException heldUp) {
+                return sent;
+            }
+        }
+    }
+}
