@@ -24,6 +24,7 @@ final class GroupCommand extends CommandGroup {
     int send(
             @Mixin SharedGroup group,
             @Parameters(index = "1", paramLabel = "TEXT", description = "the message") String text) {
+        SharedGroup.harm(group.name()).ifPresent(this::progress);
         AdminClient.ask(
                 agentDir(),
                 new JsonObject()
@@ -67,6 +68,7 @@ final class GroupCommand extends CommandGroup {
 
     @Command(name = "members", description = "Lists the members of a group as JSON: the node id and member id of each.")
     int members(@Mixin SharedGroup group) {
+        SharedGroup.harm(group.name()).ifPresent(this::progress);
         JsonObject answer = AdminClient.ask(
                 agentDir(), new JsonObject().put("command", "group members").put("group", group.name()), TIMEOUT);
         out().println(answer);

@@ -28,7 +28,8 @@ final class SharedGroup {
     static Optional<String> harm(String group) {
         if (!List.of("pve_dcdb_v1\0", "pve_kvstore_v1\0").contains(group)) return Optional.empty();
         return Optional.of("warning: " + group.replace("\0", "") + " is a group of pmxcfs, which waits for an answer of"
-                + " every member; /etc/pve is blocked on all nodes until this member leaves");
+                + " every member; all writes of Proxmox VE to /etc/pve are blocked on all nodes until this member leaves."
+                + " 'quorate proxmox' is harmless; see docs/proxmox.md");
     }
 
     /** Converts {@code \0} at the end to a NUL. */

@@ -115,6 +115,18 @@ class CommandsThroughAgentTest {
         assertThat(err.toString()).contains("is a group of pmxcfs", "blocked");
     }
 
+    @Test
+    void sendingToAGroupOfPmxcfsIsWarnedOf() {
+        assertThat(run("group send --nul pve_kvstore_v1 text")).isEqualTo(3);
+        assertThat(err.toString()).contains("is a group of pmxcfs");
+    }
+
+    @Test
+    void listingAGroupOfPmxcfsIsWarnedOf() {
+        assertThat(run("group members --nul pve_dcdb_v1")).isEqualTo(3);
+        assertThat(err.toString()).contains("is a group of pmxcfs");
+    }
+
     private void create() {
         assertThat(run("create orchard --node-name plum --votes 2 --link0 " + address(140) + ",priority=7"))
                 .as(err.toString())
