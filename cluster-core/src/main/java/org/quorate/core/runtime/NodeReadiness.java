@@ -108,6 +108,11 @@ final class NodeReadiness {
         update();
     }
 
+    /** Whether a listed node was a member without a replica, as a daemon is. */
+    boolean knowsNodeWithoutReplica() {
+        return !withoutReplica.isEmpty();
+    }
+
     private void findNodesWithoutReplica() {
         if (view != null) view.members().stream().map(Member::id).forEach(withoutReplica::add);
         update();

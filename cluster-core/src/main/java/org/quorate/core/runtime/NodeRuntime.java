@@ -159,6 +159,11 @@ public final class NodeRuntime implements AutoCloseable {
         parts.readiness.storeChanged(condition);
     }
 
+    /** Whether a listed node keeps no replica of the store, so that none is created by itself. On the event loop. */
+    public boolean knowsNodeWithoutReplica() {
+        return parts.readiness.knowsNodeWithoutReplica();
+    }
+
     /** Returns the probes on the sockets of this node. */
     public ProbingNode probes() {
         return probes;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class LocalReplica {
     private final boolean allowsDirect;
     private final LeaseDriver leases;
     private final Consumer<StoreCondition> readiness;
+    private final BooleanSupplier isBesideDaemons;
     /** Null before the start, and while the replica is replaced. */
     private @Nullable Running running;
     /** What to do when the replica has been replaced. */
@@ -74,7 +76,9 @@ final class LocalReplica {
             LeaseDriver leases,
             FlightLog flight,
             boolean allowsDirect,
-            Consumer<StoreCondition> readiness) {
+            Consumer<StoreCondition> readiness,
+            BooleanSupplier isBesideDaemons) {
+        this.isBesideDaemons = isBesideDaemons;
         this.self = self;
         this.group = group;
         this.disk = disk;
@@ -98,9 +102,14 @@ final class LocalReplica {
         if (warning != null) warning.setAt(deadlineNanos);
     }
 
+    /** That no store was created is normal beside daemons. Without quorum, it is not known yet whether there are any. */
     private void warn() {
         isWarned = true;
-        LOG.warn("node {}: {}", self, status().message());
+        if (!condition.isAbsent() || (group.isQuorate() && !isBesideDaemons.getAsBoolean()))
+            LOG.warn("node {}: {}", self, status().message());
+        else if (group.isQuorate())
+            LOG.info("node {}: the cluster has no store; if you need one, run 'quorate store create'", self);
+        else setWarning(group.loop().nowNanos() + WARN_NANOS);
     }
 
     private void begin(Content content, boolean isVisible) {

@@ -79,7 +79,17 @@ public final class StoreService implements NodeService {
         long session = UUID.randomUUID().getLeastSignificantBits(); // its variant bits are not 0
         leases = new LeaseDriver(group, new LeaseEngine(self, session, group.config(), leaseTime), this::accept, clock);
         replica = new LocalReplica(
-                self, group, disk, history, watches, requests, leases, flight, allowsDirect, runtime::storeChanged);
+                self,
+                group,
+                disk,
+                history,
+                watches,
+                requests,
+                leases,
+                flight,
+                allowsDirect,
+                runtime::storeChanged,
+                runtime::knowsNodeWithoutReplica);
         admin = new ReplicaAdmin(self, group.loop(), replica, history, requests, callbacks, directory);
     }
 
