@@ -349,6 +349,10 @@ public interface ClusterManager extends AutoCloseable {
          * <p>If the others have a higher {@code config_version}, the node stays in the ring for 20 seconds, in which
          * the application can fetch their file and call {@link ClusterAdmin#reloadHere}. Otherwise it stops with {@link
          * ClusterException.Code#CONFIG_VERSION_MISMATCH}.
+         *
+         * <p>It stops with the same code if the others keep looking for a ring with a node that the file lacks, and no
+         * reload lists that node within 20 seconds. With a data directory, it then refuses to start until the file has
+         * changed.
          */
         default Builder followConfig(Path corosyncConf, Path key) {
             throw new UnsupportedOperationException("followConfig");

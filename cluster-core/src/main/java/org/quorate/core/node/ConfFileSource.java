@@ -2,6 +2,7 @@ package org.quorate.core.node;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.core.config.CorosyncConf;
@@ -36,6 +37,11 @@ public final class ConfFileSource implements ConfigurationSource {
     @Override
     public boolean followsCluster() {
         return followsCluster;
+    }
+
+    @Override
+    public Optional<Path> file() {
+        return Optional.of(file);
     }
 
     @Override

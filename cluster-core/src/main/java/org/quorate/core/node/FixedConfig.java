@@ -52,7 +52,7 @@ record FixedConfig(OptionalInt nodeId, String nodeName, Optional<Path> dataDir, 
         ValidatedConf read = ValidatedConf.of(ConfFile.read(corosyncConf), corosyncConf.toString());
         for (String warning : read.warnings()) LOG.warn("{}", warning);
         NodeId self = self(read.config(), corosyncConf.toString());
-        FollowedConf source = new FollowedConf(corosyncConf, keyFile);
+        FollowedConf source = new FollowedConf(corosyncConf, keyFile, read.conf());
         return new NodeSettings(
                 read.config(), self, source.key(read.conf()), dataDir.or(read.conf()::stateDir), Optional.of(source));
     }

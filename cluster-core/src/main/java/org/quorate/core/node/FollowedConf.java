@@ -1,18 +1,23 @@
 package org.quorate.core.node;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.jspecify.annotations.NullMarked;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Optional;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.runtime.loop.ConfigurationSource;
 
 /** A corosync.conf that another program keeps current, and a key file that it does not name. */
-@NullMarked
 final class FollowedConf implements ConfigurationSource {
     private final Path file;
     private final Path keyFile;
+    private volatile CorosyncConf last;
 
-    FollowedConf(Path file, Path keyFile) {
+    /** {@code first} is what the node starts with. */
+    FollowedConf(Path file, Path keyFile, CorosyncConf first) {
+        this.last = first;
         this.file = file;
         this.keyFile = keyFile;
     }
@@ -28,8 +33,25 @@ final class FollowedConf implements ConfigurationSource {
     }
 
     @Override
+    public Optional<Path> file() {
+        return Optional.of(file);
+    }
+
+    @Override
+    public Optional<byte[]> followedDigest() {
+        try {
+            return Optional.of(
+                    MessageDigest.getInstance("SHA-256").digest(last.text().getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every Java runtime has SHA-256", missing);
+        }
+    }
+
+    @Override
     public Fresh read() {
         CorosyncConf conf = ConfFile.read(file);
-        return new Fresh(ConfFileSource.reloaded(conf, file), key(conf));
+        Fresh fresh = new Fresh(ConfFileSource.reloaded(conf, file), key(conf));
+        last = conf;
+        return fresh;
     }
 }

@@ -37,6 +37,7 @@ import org.quorate.core.protocol.sync.SyncEngine;
 import org.quorate.core.protocol.sync.SyncInput;
 import org.quorate.core.protocol.wire.DirectPacket;
 import org.quorate.core.protocol.wire.GroupHeader;
+import org.quorate.core.protocol.wire.Join;
 import org.quorate.core.protocol.wire.Mcast;
 import org.quorate.core.protocol.wire.PackedFrame;
 import org.quorate.core.protocol.wire.Parsed;
@@ -77,6 +78,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     private final Reloads reloads;
     private final NodeReload reload;
     private final GracefulLeave gracefulLeave;
+    private final UnknownNodes unknownNodes;
     private final Backpressure backpressure = new Backpressure();
     private final Map<String, Long> counters = new TreeMap<>();
     private final Deque<RingEffect> ringEffects = new ArrayDeque<>();
@@ -125,7 +127,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         this.quorum = new QuorumService(quorumEngine);
         this.reloads = new Reloads(self.value(), config);
         ConfigVersionService configVersion = new ConfigVersionService(self.value(), config.configVersion());
-        this.reload = new NodeReload(ring, fromRing, reloads, configVersion, quorum, self, timers);
+        this.unknownNodes = new UnknownNodes(self.value(), listed, timers);
+        this.reload = new NodeReload(ring, fromRing, reloads, configVersion, quorum, unknownNodes, self, timers);
         this.gracefulLeave = new GracefulLeave(ring, packer, groups, quorum);
         add(configVersion);
         add(new ControlService(self.value(), reloads));
@@ -198,6 +201,8 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             onSend(send, out);
         } else if (input instanceof NodeInput.Start start) {
             stepRing(new RingInput.Start(start.savedRingSequence()));
+        } else if (input instanceof NodeInput.GiveWay) {
+            unknownNodes.giveWay();
         } else if (input instanceof NodeInput.PeerReachable reachable) {
             stepRing(new RingInput.PeerReachable(reachable.peer().value()));
         } else if (input instanceof NodeInput.PeerGone gone) {
@@ -265,9 +270,54 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             return;
         }
         Parsed<RingMessage> decoded = RingMessage.decode(bytes);
-        if (decoded instanceof Parsed.Malformed<RingMessage> bad)
+        if (decoded instanceof Parsed.Malformed<RingMessage> bad) {
             count(bad.reason().counterName());
-        else stepRing(new RingInput.Received(((Parsed.Ok<RingMessage>) decoded).value()));
+            return;
+        }
+        RingMessage message = ((Parsed.Ok<RingMessage>) decoded).value();
+        if (unknownNodes.isAside(nowNanos) && message.nodeId() != self.value()) {
+            count("drop.ring.standing-aside");
+            if (message instanceof Join join && waitsForThisNode(join))
+                sendAnyway(new RingInput.Decline(join.procs()), out);
+        } else if (!(message instanceof Join join && givesWay(join, out))) {
+            stepRing(new RingInput.Received(message));
+        }
+    }
+
+    private boolean waitsForThisNode(Join join) {
+        return join.procs().contains(self.value()) && !join.failed().contains(self.value()) && ring.isCurrent(join);
+    }
+
+    /** Returns whether this node keeps out of the search that {@code join} belongs to; see {@link UnknownNodes}. */
+    private boolean givesWay(Join join, Effects<NodeEffect> out) {
+        if (reloads.isChangingList() || gracefulLeave.hasBegun() || !ring.isCurrent(join)) return false;
+        boolean isAlone = ring.members().size() <= 1;
+        boolean isOutside = !ring.members().contains(join.systemFrom())
+                && (isAlone || !quorum.state().isQuorate());
+        UnknownNodes.Verdict verdict =
+                unknownNodes.consider(nowNanos, join, ring.ringId().sequence(), isOutside, out);
+        if (verdict == UnknownNodes.Verdict.GO_ON) return false;
+        sendAnyway(new RingInput.Decline(join.procs()), out);
+        if (verdict == UnknownNodes.Verdict.STOP) {
+            if (!isAlone) sendAnyway(new RingInput.Leave(), out);
+            stopped = true;
+            out.add(new NodeEffect.GaveWay(unknownNodes.suspect()));
+        }
+        return true;
+    }
+
+    /** Sends the message for {@code input} at once, also if this node stands aside. */
+    private void sendAnyway(RingInput input, Effects<NodeEffect> out) {
+        ring.step(nowNanos, input, effect -> {
+            if (effect instanceof RingEffect.Pass pass) out.add(pass.effect());
+        });
+    }
+
+    /** Passes on an effect of the ring. A node that stands aside sends only to itself. */
+    private void pass(NodeEffect effect, Effects<NodeEffect> out) {
+        if (!unknownNodes.isAside(nowNanos) || !(effect instanceof NodeEffect.Send send)) out.add(effect);
+        else if (send.route() == NodeEffect.Route.ALL || send.target() == self.value())
+            out.add(new NodeEffect.Send(NodeEffect.Route.ONE, self.value(), send.packet()));
     }
 
     private void onSend(NodeInput.Send send, Effects<NodeEffect> out) {
@@ -300,7 +350,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void perform(RingEffect effect, Effects<NodeEffect> out) {
         if (effect instanceof RingEffect.Pass pass) {
-            out.add(pass.effect());
+            pass(pass.effect(), out);
         } else if (effect instanceof RingEffect.Deliver delivery) {
             onFrame(delivery.message(), out);
         } else if (effect instanceof RingEffect.TokenAccepted) {

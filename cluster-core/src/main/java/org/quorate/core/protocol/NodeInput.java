@@ -16,6 +16,9 @@ public sealed interface NodeInput {
      */
     record Start(long savedRingSequence) implements NodeInput {}
 
+    /** The node is to stop rather than disturb nodes that list one that it does not know. Follows {@link Start}. */
+    record GiveWay() implements NodeInput {}
+
     /** The transport received a message. The engine owns the array. */
     record Packet(byte[] bytes) implements NodeInput {}
 

@@ -29,6 +29,7 @@ final class NodeReload {
     private final Reloads reloads;
     private final ConfigVersionService configVersion;
     private final QuorumService quorum;
+    private final UnknownNodes unknownNodes;
     private final NodeId self;
     private RingTimers timers;
 
@@ -46,6 +47,7 @@ final class NodeReload {
             Reloads reloads,
             ConfigVersionService configVersion,
             QuorumService quorum,
+            UnknownNodes unknownNodes,
             NodeId self,
             RingTimers timers) {
         this.ring = ring;
@@ -53,6 +55,7 @@ final class NodeReload {
         this.reloads = reloads;
         this.configVersion = configVersion;
         this.quorum = quorum;
+        this.unknownNodes = unknownNodes;
         this.self = self;
         this.timers = timers;
     }
@@ -98,6 +101,7 @@ final class NodeReload {
         ClusterConfig inForce = difference.inForce();
         List<NodeId> listed = inForce.nodes().stream().map(NodeConfig::id).toList();
         ring.step(now, new RingInput.Reconfigured(inForce.totem(), timers, listed), ringEffects);
+        unknownNodes.reconfigured(now, listed, timers);
         configVersion.changed(inForce.configVersion(), services);
         if (difference.quorum()) {
             QuorumSettings settings = new QuorumSettings(self, inForce.nodes(), inForce.quorumOptions(), Map.of());

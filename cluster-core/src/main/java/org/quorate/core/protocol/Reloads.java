@@ -87,6 +87,11 @@ final class Reloads {
         this.config = config;
     }
 
+    /** Returns whether a configuration is being read or applied, which may list other nodes. */
+    boolean isChangingList() {
+        return phase == Phase.READING || phase == Phase.LOADING || phase == Phase.LINKS;
+    }
+
     long deadlineNanos() {
         return deadline;
     }

@@ -25,6 +25,7 @@ import org.quorate.core.runtime.loop.AddressSource;
 import org.quorate.core.runtime.loop.ConfigReader;
 import org.quorate.core.runtime.loop.NameLookups;
 import org.quorate.core.runtime.loop.NodeDriver;
+import org.quorate.core.runtime.loop.OutdatedList;
 import org.quorate.core.runtime.loop.PeerLinks;
 import org.quorate.core.runtime.loop.TransportPlan;
 import org.quorate.core.runtime.loop.TransportReports;
@@ -177,6 +178,8 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
         @Nullable TransportSession session = null;
         boolean begun = false;
         try {
+            OutdatedList outdatedList = new OutdatedList(settings.source(), store);
+            outdatedList.checkStart();
             long sequence = RingIdFile.read(store, self);
             for (NodeService each : services) {
                 long least = each.open();
@@ -192,7 +195,7 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
                 LOG.warn("node {}: {}", self, warning);
             PeerLinks links = new PeerLinks(addresses, settings.config(), planned);
             ConfigReader reader = new ConfigReader(self, settings.source(), links);
-            NodeDriver driver = new NodeDriver(self, engine.engine(), store, events, reader);
+            NodeDriver driver = new NodeDriver(self, engine.engine(), store, events, reader, outdatedList);
             session = NodeResources.transport(settings, options)
                     .open(links.usable(), new TransportReports(self, driver, events));
             begun = begin(new Running(session, store, driver, engine, links), sequence);

@@ -265,6 +265,30 @@ public sealed interface NodeEffect {
         }
     }
 
+    /** Node {@code from} looks for a ring with nodes that this node does not list. Each is reported once. */
+    record UnknownNodesNamed(List<NodeId> unknown, NodeId from) implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.unknownNodesNamed(unknown, from);
+        }
+    }
+
+    /** The node has left the ring, because the others list {@code unknown} and it does not. This is the last effect. */
+    record GaveWay(NodeId unknown) implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.gaveWay(unknown);
+        }
+    }
+
+    /** Another node has a member in a group of pmxcfs, the file system of Proxmox VE. Reported once. */
+    record PmxcfsSeen() implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.pmxcfsSeen();
+        }
+    }
+
     /** Stops the node at once. This is the last effect. */
     record Stop(ClusterException.Code reason, String why) implements NodeEffect {
         @Override
@@ -349,6 +373,16 @@ public sealed interface NodeEffect {
         default void outdated(long version, String why) {
             stop(ClusterException.Code.CONFIG_VERSION_MISMATCH, why);
         }
+
+        default void unknownNodesNamed(List<NodeId> unknown, NodeId from) {
+            note(true, "node " + from + " names the unknown nodes " + unknown);
+        }
+
+        default void gaveWay(NodeId unknown) {
+            stop(ClusterException.Code.CONFIG_VERSION_MISMATCH, "node " + unknown + " is unknown");
+        }
+
+        default void pmxcfsSeen() {}
 
         void stop(ClusterException.Code reason, String why);
     }

@@ -51,6 +51,9 @@ public final class GroupService implements Service {
 
     private static final GroupName STORE = GroupName.of(STORE_GROUP);
 
+    private static final List<GroupName> PMXCFS =
+            List.of(GroupName.of("pve_dcdb_v1\0"), GroupName.of("pve_kvstore_v1\0"));
+
     /** A group in which this node has members, or has asked to join. */
     private static final class LocalGroup {
         private final GroupName name;
@@ -86,6 +89,7 @@ public final class GroupService implements Service {
     private final GroupTable collected = new GroupTable();
 
     private boolean collecting;
+    private boolean pmxcfsReported;
 
     /**
      * Creates the service of node {@code self}.
@@ -250,6 +254,12 @@ public final class GroupService implements Service {
             GroupChange.Reason reason,
             Effects<ServiceEffect> out) {
         if (!joined.isEmpty()) reportTwin(name, out);
+        if (!pmxcfsReported
+                && PMXCFS.contains(name)
+                && joined.stream().anyMatch(m -> m.node().value() != self)) {
+            pmxcfsReported = true;
+            out.add(new ServiceEffect.Pass(new NodeEffect.PmxcfsSeen()));
+        }
         LocalGroup group = local.get(name);
         boolean isMember = group != null && (group.present > 0 || isOwnEnd(group, gone));
         if (!isMember && !name.equals(STORE)) return;

@@ -235,6 +235,17 @@ final class Gathering {
         state.deadlines.set(Timer.JOIN, state.nowNanos + state.timers.joinNanos() + pauseNanos() + delay);
     }
 
+    /**
+     * Sends a join that gives up all {@code candidates}. Each of them then gives up this node, without waiting for the
+     * consensus timeout. A leave message would not do that: only members of this node's last ring believe it.
+     */
+    void decline(List<Integer> candidates, Effects<RingEffect> out) {
+        List<Integer> others =
+                candidates.stream().filter(node -> node != state.self).toList();
+        Join join = new Join(state.self, 0, state.self, candidates, others, state.ringId.sequence());
+        out.add(RingEffect.send(Route.OTHERS_AGAIN, join.encode()));
+    }
+
     /** Sends the last join of a node that leaves. */
     void sendLeave(Effects<RingEffect> out) {
         List<Integer> known = new ArrayList<>(state.candidates.known());

@@ -88,6 +88,14 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         return state.members;
     }
 
+    /** Returns whether {@code join} has valid node ids, and is not from before a ring with its sender. */
+    public boolean isCurrent(Join join) {
+        return isRunning()
+                && RingState.isNodeId(join.systemFrom())
+                && join.procs().stream().allMatch(RingState::isNodeId)
+                && !state.isOutdated(join.systemFrom(), join.ringSeq());
+    }
+
     /** Returns whether only sync frames may be sent. */
     public boolean isSyncing() {
         return state.syncing;
@@ -166,6 +174,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             state.tokenVisit.backpressure(backpressure.eighths());
             // Other nodes may be waiting to send, and the ring may have become idle.
             if (eased) tokenPassing.wantToken(out);
+        } else if (input instanceof RingInput.Decline decline) {
+            gathering.decline(decline.candidates(), out);
         } else if (input instanceof RingInput.Leave) {
             leave(out);
         } else {

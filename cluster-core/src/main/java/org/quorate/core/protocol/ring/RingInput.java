@@ -61,6 +61,9 @@ public sealed interface RingInput {
      */
     record Backpressure(int eighths) implements RingInput {}
 
+    /** Makes these nodes, which look for a ring, give up this node at once. Changes nothing here. */
+    record Decline(List<Integer> candidates) implements RingInput {}
+
     /** Announces to the others that this node leaves. This is the last input. */
     record Leave() implements RingInput {}
 }

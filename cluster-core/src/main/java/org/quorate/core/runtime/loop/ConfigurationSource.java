@@ -1,5 +1,7 @@
 package org.quorate.core.runtime.loop;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ReloadReport;
@@ -22,6 +24,19 @@ public interface ConfigurationSource {
     /** Whether the cluster keeps the configuration up to date while the node runs. */
     default boolean followsCluster() {
         return false;
+    }
+
+    /** Returns the file of the configuration, for messages. */
+    default Optional<Path> file() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the SHA-256 of the text that was read last, if the application keeps that text current. Such a node stops
+     * when the others know a node that it does not, and does not start with the same text again. Any thread.
+     */
+    default Optional<byte[]> followedDigest() {
+        return Optional.empty();
     }
 
     /**

@@ -47,6 +47,7 @@ public final class NodeDriver implements NodeEffect.Host {
     private final DriverListener events;
     private volatile FlightLog flight = FlightLog.SILENT; // set on the loop
     private final ConfigReader reader;
+    private final OutdatedList outdatedList;
     private final EffectQueue<NodeEffect> effects = new EffectQueue<>();
     private final Consumer<NodeEffect> performer = this::apply;
     public final LongestPause longestPause = new LongestPause();
@@ -69,7 +70,9 @@ public final class NodeDriver implements NodeEffect.Host {
             Engine<NodeInput, NodeEffect> engine,
             StateStore store,
             DriverListener events,
-            ConfigReader reader) {
+            ConfigReader reader,
+            OutdatedList outdatedList) {
+        this.outdatedList = outdatedList;
         this.reader = reader;
         this.self = self;
         this.engine = engine;
@@ -90,6 +93,7 @@ public final class NodeDriver implements NodeEffect.Host {
             holdAlarm = loop.newAlarm(() -> guarded(this::endHold));
             outdatedAlarm = loop.newAlarm(() -> guarded(() -> fail(Code.CONFIG_VERSION_MISMATCH, outdated, null)));
             step(opened, new NodeInput.Start(savedRingSequence));
+            if (outdatedList.givesWay()) submit(new NodeInput.GiveWay());
         }));
     }
 
@@ -331,6 +335,27 @@ public final class NodeDriver implements NodeEffect.Host {
         neededVersion = version;
         events.outdated();
         outdatedAlarm.setAt(open.loop().nowNanos() + CATCH_UP_NANOS);
+    }
+
+    @Override
+    public void unknownNodesNamed(List<NodeId> unknown, NodeId from) {
+        outdatedList.warning(unknown, from).ifPresent(warning -> note(true, warning));
+    }
+
+    /** Stops when the reason is on disk, so that a restart finds it. */
+    @Override
+    public void gaveWay(NodeId unknown) {
+        if (session == null) return;
+        EventLoop loop = session.loop();
+        outdatedList
+                .remember(unknown)
+                .whenComplete((done, failure) -> loop.execute(() ->
+                        guarded(() -> fail(Code.CONFIG_VERSION_MISMATCH, outdatedList.stopReason(unknown), failure))));
+    }
+
+    @Override
+    public void pmxcfsSeen() {
+        outdatedList.pmxcfsWarning().ifPresent(warning -> note(true, warning));
     }
 
     @Override

@@ -60,6 +60,9 @@ class AgentGroupsTest {
         assertThat(senders(listener)).containsOnly(1L, 3L);
         assertThat(senders(other)).containsOnly(2L);
         assertThat(plain.lines()).noneMatch(line -> line.contains(" bytes=5 "));
+        assertThat(node.process().lines())
+                .filteredOn(line -> line.contains("--proxmox"))
+                .hasSize(1);
         awaitLine(node.process(), "\"pve_dcdb_v1\" with 2 and \"pve_dcdb_v1\\0\" with 2 members are different groups");
 
         CommandResult members = node.cli("group", "members", "--nul", "pve_dcdb_v1");
