@@ -129,6 +129,12 @@
         <groupId>org.quorate</groupId>
         <artifactId>cluster-proxmox</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.quorate</groupId>
+        <artifactId>cluster-proxmox</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.quorate</groupId>

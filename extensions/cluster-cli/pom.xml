@@ -22,6 +22,10 @@
       <artifactId>cluster-console</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
+    </dependency>
+    <dependency>
       <!-- for vqsim -->
       <groupId>org.quorate</groupId>
       <artifactId>cluster-quorum</artifactId>
@@ -64,6 +68,12 @@
     <dependency>
       <groupId>org.quorate</groupId>
       <artifactId>cluster-api</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -64,6 +64,7 @@ public final class Agent {
     private volatile String awaited = "";
 
     private volatile @Nullable Formation formation;
+    private volatile @Nullable NodeStarter starter;
     private @Nullable AdminSocket socket;
 
     /**
@@ -108,6 +109,16 @@ public final class Agent {
     public void form(Formation settings) {
         if (conf != null) throw new IllegalStateException("an agent with a corosync.conf cannot form a cluster");
         formation = settings.requireComplete().timeout(Formation.FOREVER);
+    }
+
+    /**
+     * Lets {@code owner} start the node, instead of the builder. Call this before {@link #run}.
+     *
+     * @throws IllegalStateException unless the agent has a fixed node list
+     */
+    public void startWith(NodeStarter owner) {
+        if (conf == null) throw new IllegalStateException("only an agent with a corosync.conf can have a starter");
+        starter = owner;
     }
 
     /** Calls {@code action} with each node that this agent starts. Call this before {@link #run}. */
@@ -192,11 +203,10 @@ public final class Agent {
         node = next;
         if (Files.exists(confFile())) printState("JOINING", "the node is starting");
         awaited = "";
-        ClusterManager.Builder builder = nodes.get();
-        if (formation != null) builder.formation(formation);
-        starting = builder.awaitAddress(ChronoUnit.FOREVER.getDuration())
-                .onProgress(this::waiting)
-                .startAsync();
+        NodeStarter owner = starter;
+        starting = owner != null
+                ? owner.start(this::configure)
+                : configure(nodes.get()).startAsync();
         AgentCommands.then(starting, (started, failure) -> {
             if (failure != null && Failures.cause(failure) instanceof CancellationException) {
                 next.completeExceptionally(new ClusterException(Code.CLOSED, "the agent is stopping"));
@@ -216,6 +226,11 @@ public final class Agent {
             }
             if (failure != null && !isWithoutCluster(failure)) fail(failure);
         });
+    }
+
+    private ClusterManager.Builder configure(ClusterManager.Builder builder) {
+        if (formation != null) builder.formation(formation);
+        return builder.awaitAddress(ChronoUnit.FOREVER.getDuration()).onProgress(this::waiting);
     }
 
     private void waiting(Progress step) {
@@ -332,6 +347,10 @@ public final class Agent {
 
     /** Creates or joins a cluster and starts the node. */
     private void setUp(AdminRequest request) {
+        if (starter != null)
+            throw new AdminException(
+                    "the node in " + dataDir + " is already in the cluster of " + conf + "; choose another directory",
+                    Code.ALREADY_IN_CLUSTER.name());
         if (conf != null)
             throw new AdminException(
                     "this agent was started with --conf, so it cannot create or join a cluster; restart it with"

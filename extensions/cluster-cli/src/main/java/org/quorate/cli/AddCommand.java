@@ -1,9 +1,7 @@
 package org.quorate.cli;
 
-import java.io.Console;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -112,15 +110,7 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
         }
     }
 
-    /** Asks the user to confirm a fingerprint; false without a terminal. */
     private boolean isConfirmed(String shown) {
-        Optional<Console> console = Terminal.console();
-        if (console.isEmpty())
-            progress("the fingerprint of the member is " + shown + "; if it is correct, repeat the command with"
-                    + " --fingerprint " + shown);
-        return console.map(terminal ->
-                        terminal.readLine("The fingerprint of the member is%n  %s%nIs it correct? (yes/no) ", shown))
-                .filter(answer -> answer.strip().equalsIgnoreCase("yes"))
-                .isPresent();
+        return Terminal.confirms(shown, this::progress);
     }
 }

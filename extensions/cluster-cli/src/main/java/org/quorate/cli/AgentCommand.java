@@ -91,12 +91,16 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
     private @Nullable Duration leaseTime;
 
     @Mixin
+    private ProxmoxSwitch proxmox = new ProxmoxSwitch();
+
+    @Mixin
     private ConsoleSwitch console = new ConsoleSwitch();
 
     @Override
     public Integer call() {
         Optional<Formation> formation = replica.formation();
-        if (resolveLater && conf == null && nodeId == null)
+        boolean isProxmox = proxmox.isOn(optionalDataDir(), conf, formation.isPresent());
+        if (resolveLater && conf == null && nodeId == null && !isProxmox)
             throw wrongUsage("--resolve-later needs --conf FILE, which lists the nodes");
         if (leaseTime != null && (leaseTime.isZero() || leaseTime.compareTo(Duration.ofDays(1)) > 0))
             throw wrongUsage("--lease-time must be more than 0 and at most 24h");
@@ -114,7 +118,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         Path dataDir = optionalDataDir()
                 .or(() -> Optional.ofNullable(conf).flatMap(ClusterConfig::readStateDir))
                 .orElseGet(this::dataDir);
-        if (nodeId != null && conf == null) {
+        if (nodeId != null && conf == null && !isProxmox) {
             conf = dataDir.resolve("corosync.conf");
             if (!Files.exists(conf)) throw wrongUsage("--node-id needs --conf FILE, which lists the nodes");
         }
@@ -127,7 +131,7 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         CompletableFuture<Agent.Outcome> ended = new CompletableFuture<>();
         Agent.Outcome outcome = new Agent.Outcome(1, "the agent failed");
         try (EventLog events = new EventLog(out(), Clock.systemUTC())) {
-            Agent agent = new Agent(dataDir, conf, () -> builder(dataDir), events);
+            Agent agent = agent(dataDir, formation.isPresent(), events);
             formation.ifPresent(agent::form);
             for (String group : groups) SharedGroup.harm(group).ifPresent(this::progress);
             groups.forEach(agent::printGroup);
@@ -156,16 +160,26 @@ final class AgentCommand extends QuorateCommand implements Callable<Integer> {
         }
     }
 
+    private Agent agent(Path dataDir, boolean forms, EventLog events) {
+        return proxmox.isOn(Optional.of(dataDir), conf, forms)
+                ? proxmox.agent(dataDir, conf, nodeId, this::configure, events)
+                : new Agent(dataDir, conf, () -> builder(dataDir), events);
+    }
+
     private ClusterManager.Builder builder(Path dataDir) {
         ClusterManager.Builder builder = ClusterManager.builder().dataDir(dataDir);
         if (conf != null) builder.config(conf);
         if (nodeId != null) builder.nodeId(nodeId);
+        configure(builder);
+        return builder;
+    }
+
+    private void configure(ClusterManager.Builder builder) {
         if (resolveLater) builder.resolveLater();
         if (storeOnRing) builder.storeOnRing();
         if (leaseTime != null) builder.leaseTime(leaseTime);
         replica.describeNode(builder);
         attributes.forEach(builder::attribute);
-        return builder;
     }
 
     /** Ends the JVM with the agent's exit code; after a signal it would be 128 plus the signal's number. */

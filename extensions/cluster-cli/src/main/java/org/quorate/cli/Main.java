@@ -73,6 +73,7 @@ public final class Main extends GlobalOptions implements Runnable {
             KeygenCommand.class,
             GroupCommand.class,
             StoreCommand.class,
+            ProxmoxCommand.class,
             LockCommand.class,
             LeadCommand.class,
             LeasesCommand.class,
@@ -117,7 +118,7 @@ public final class Main extends GlobalOptions implements Runnable {
     /** Some commands print the warnings themselves, and the quickstart causes failures on purpose. */
     private static String logLevel(List<String> args) {
         if (args.contains("agent") || args.contains("qnetd")) return "info";
-        boolean hidden = Stream.of("create", "add", "quickstart").anyMatch(args::contains);
+        boolean hidden = Stream.of("create", "add", "join", "quickstart").anyMatch(args::contains);
         return hidden && !args.contains("--verbose") ? "error" : "warn";
     }
 

@@ -1,22 +1,16 @@
 package org.quorate.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.quorate.Transaction;
 import org.quorate.agent.json.JsonObject;
-import org.quorate.agent.json.Printable;
-import org.quorate.agent.report.StoreText;
 import org.quorate.agent.socket.AdminClient;
-import org.quorate.agent.socket.Failures;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "Reads and changes values that are the same on all nodes.",
             "Exit code 4 if there is no such entry, or if a condition is not met."
         })
-final class StoreCommand extends CommandGroup {
+final class StoreCommand extends TreeCommand {
     private static final String PATH = "path of the entry, such as limits/orders";
     private static final String LATEST = "first wait for changes that this node does not have yet";
     private static final String IF_VERSION = "only if the entry was last changed in version V; see 'ls'";
@@ -45,26 +39,7 @@ final class StoreCommand extends CommandGroup {
             @Option(names = "--raw", description = "print exactly the bytes of the value") boolean raw,
             @Option(names = "--json", description = JSON) boolean json) {
         JsonObject entry = AdminClient.ask(agentDir(), request("get", path).put("latest", latest), TIMEOUT);
-        if (json) {
-            out().println(entry.without("ok"));
-            return 0;
-        }
-        entry.text("lastKnownWarning").ifPresent(this::progress);
-        byte[] value =
-                entry.payload().orElseThrow(() -> new CliFailure(path + " is a directory; use 'quorate store ls'"));
-        if (raw) {
-            System.out.writeBytes(value);
-            System.out.flush();
-        } else if (entry.has("text")) {
-            String text = entry.text("text").orElse("");
-            if (Terminal.showsOutput()) text = Printable.lines(text);
-            if (text.endsWith("\n")) out().print(text);
-            else out().println(text);
-            out().flush();
-        } else {
-            throw new CliFailure("the value of " + path + " is not text; use --raw or --json");
-        }
-        return 0;
+        return printValue(entry, path, raw, json);
     }
 
     @Command(name = "put", description = "Creates or replaces a value. Creates missing directories.")
@@ -92,14 +67,14 @@ final class StoreCommand extends CommandGroup {
     private byte[] value(@Nullable String text, @Nullable String file) {
         if (text != null && file == null) return text.equals("-") ? dash() : text.getBytes(StandardCharsets.UTF_8);
         if (text != null || file == null) throw wrongUsage("Give the value either as TEXT or with --file");
-        return read(file);
+        return read(file, Transaction.MAX_VALUE_BYTES);
     }
 
     /** Returns the standard input if it has something. Scripts without one store the dash itself. */
     private byte[] dash() {
         byte[] dash = {'-'};
         if (spec().root().commandLine().getParseResult().originalArgs().contains("--")) return dash;
-        byte[] input = isInputATerminal() ? new byte[0] : read("-");
+        byte[] input = isInputATerminal() ? new byte[0] : read("-", Transaction.MAX_VALUE_BYTES);
         if (input.length > 0) return input;
         progress("warning: nothing is piped in, so the value is \"-\"; '--file -' always reads the standard input");
         return dash;
@@ -110,20 +85,6 @@ final class StoreCommand extends CommandGroup {
             return Path.of("/dev/stdin").toRealPath().toString().matches("/dev/(pts/|tty|console).*");
         } catch (IOException pipe) {
             return false;
-        }
-    }
-
-    private static byte[] read(String file) {
-        String name = file.equals("-") ? "the standard input" : file;
-        try (InputStream opened = file.equals("-") ? null : Files.newInputStream(Path.of(file))) {
-            byte[] value = (opened == null ? System.in : opened).readNBytes(Transaction.MAX_VALUE_BYTES + 1);
-            if (value.length > Transaction.MAX_VALUE_BYTES)
-                throw new CliFailure(
-                        name + " has more than " + Transaction.MAX_VALUE_BYTES + " bytes, the maximum of a value");
-            return value;
-        } catch (IOException unreadable) {
-            throw new CliFailure(
-                    "cannot read " + name + ": " + Failures.message(unreadable).replace(": " + file, ""));
         }
     }
 
@@ -170,14 +131,7 @@ final class StoreCommand extends CommandGroup {
                     boolean recursive,
             @Option(names = "--latest", description = LATEST) boolean latest,
             @Option(names = "--json", description = JSON) boolean json) {
-        List<JsonObject> entries = new ArrayList<>();
-        JsonObject answer = stream(
-                request("list", path).put("recursive", recursive).put("latest", latest), line -> !entries.add(line));
-        if (!json) answer.text("lastKnownWarning").ifPresent(this::progress);
-        if (json) print(answer.without("ok").put("entries", entries), true);
-        else out().print(StoreText.entries(entries));
-        out().flush();
-        return 0;
+        return list(request("list", path).put("recursive", recursive).put("latest", latest), json);
     }
 
     @Command(
@@ -205,16 +159,9 @@ final class StoreCommand extends CommandGroup {
                             defaultValue = "0",
                             description = "stop after this many lines of kind 'version'")
                     long count) {
-        if (count < 0) throw wrongUsage("--count is " + count + " but must be 0 or more");
         JsonObject request = request("watch", path);
         if (after != null) request.put("after", after);
-        AtomicLong versions = new AtomicLong();
-        stream(request, line -> {
-            String kind = line.text("kind").orElse("");
-            if (!kind.equals("progress")) out().println(line);
-            return kind.equals("version") && versions.incrementAndGet() == count;
-        });
-        return 0;
+        return watch(request, count);
     }
 
     @Command(name = "status", description = "Shows whether the store is writable, and its replicas.")

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.quorate.agent.command.Setup;
 import org.quorate.agent.command.SupportBundle;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
@@ -34,10 +35,11 @@ final class SupportBundleCommand extends QuorateCommand implements Callable<Inte
     @Override
     public Integer call() throws IOException {
         Path dataDir = agentDir();
+        String conf = Setup.isOfProxmox(dataDir) ? "proxmox/corosync.conf" : "corosync.conf";
         List<JsonObject> files = AdminClient.isServing(dataDir)
                 ? AdminClient.ask(dataDir, new JsonObject().put("command", "support-bundle"), TIMEOUT)
                         .objects("files")
-                : new SupportBundle(dataDir, dataDir.resolve("corosync.conf")).files();
+                : new SupportBundle(dataDir, dataDir.resolve(conf)).files();
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
             for (JsonObject each : files) {
                 zip.putNextEntry(new ZipEntry(each.text("name").orElse("")));

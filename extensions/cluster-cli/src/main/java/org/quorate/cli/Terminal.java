@@ -2,6 +2,7 @@ package org.quorate.cli;
 
 import java.io.Console;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The terminal of the user. */
 final class Terminal {
@@ -18,5 +19,17 @@ final class Terminal {
     @SuppressWarnings("SystemConsoleNull")
     static Optional<Console> console() {
         return Optional.ofNullable(System.console());
+    }
+
+    /** Asks the user to confirm a fingerprint; false without a terminal. */
+    static boolean confirms(String shown, Consumer<String> messages) {
+        Optional<Console> console = console();
+        if (console.isEmpty())
+            messages.accept("the fingerprint of the member is " + shown + "; if it is correct, repeat the command with"
+                    + " --fingerprint " + shown);
+        return console.map(terminal ->
+                        terminal.readLine("The fingerprint of the member is%n  %s%nIs it correct? (yes/no) ", shown))
+                .filter(answer -> answer.strip().equalsIgnoreCase("yes"))
+                .isPresent();
     }
 }

@@ -3,6 +3,7 @@ package org.quorate.cli;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.quorate.ClusterManager;
+import org.quorate.agent.command.Setup;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ConfigJson;
 import org.quorate.agent.socket.AdminClient;
@@ -26,6 +27,8 @@ final class UpdatecertsCommand extends QuorateCommand implements Callable<Intege
     @Override
     public Integer call() {
         Path dataDir = dataDir();
+        if (Setup.isOfProxmox(dataDir))
+            throw new CliFailure(dataDir + " contains a node of Proxmox VE, which has no certificates of its own");
         if (AdminClient.isServing(dataDir))
             return ask(new JsonObject().put("command", "updatecerts").put("force", force), TIMEOUT, json);
         print(ConfigJson.certificates(ClusterManager.builder().dataDir(dataDir).updateCertificates(force)), json);

@@ -132,6 +132,11 @@ public final class AgentCommands {
                 name, r -> r.answer(CompletableFuture.supplyAsync(() -> command.apply(r.body())), answer -> answer));
     }
 
+    /** Adds a command that answers by itself, and must not block. Call this before the first request. */
+    public void addHandler(String name, Consumer<AdminRequest> command) {
+        commands.put(name, command);
+    }
+
     public void accept(AdminRequest request) {
         String name = request.body().text("command").orElse("");
         Consumer<AdminRequest> command = commands.get(name);

@@ -56,6 +56,7 @@ public final class RequestShapes {
         store(all);
         leases(all);
         groups(all);
+        proxmox(all);
         all.put("console", PLAIN.optional(FLAG, "readOnly", "off").optional(NUMBER, "port"));
         all.put("stop", PLAIN);
         all.put("qnetd token", PLAIN.required(TEXT, "cluster").required(NUMBER, "seconds"));
@@ -141,6 +142,13 @@ public final class RequestShapes {
         all.put("services maintenance", PLAIN.required(TEXT, "node").expected(FLAG, "on"));
         all.put("services freeze", PLAIN.required(NUMBER, "millis"));
         all.put("services thaw", PLAIN);
+    }
+
+    private static void proxmox(Map<String, JsonShape> all) {
+        JsonShape path = PLAIN.required(TEXT, "path");
+        for (String each : List.of("proxmox get", "proxmox watch", "proxmox delete")) all.put(each, path);
+        all.put("proxmox list", path.optional(FLAG, "recursive"));
+        all.put("proxmox put", path.optional(TEXT, "text", "base64"));
     }
 
     private static void groups(Map<String, JsonShape> all) {

@@ -1,5 +1,6 @@
 package org.quorate.agent.command;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +43,10 @@ public final class Setup {
             Consumer<String> progress,
             Predicate<String> isRight) {
         boolean creates = request.text("command").orElse("").equals("create");
+        if (isOfProxmox(dataDir))
+            throw new ClusterException(
+                    Code.ALREADY_IN_CLUSTER,
+                    "the data directory " + dataDir + " contains a node of Proxmox VE; choose another directory");
         node.dataDir(dataDir);
         request.text("nodeName").filter(name -> !name.isEmpty()).ifPresent(node::nodeName);
         if (request.has("nodeId")) node.nodeId(number(request, "nodeId", 0));
@@ -54,7 +59,7 @@ public final class Setup {
                     .orElseThrow(() ->
                             new AdminException("the request has no text field 'name' with the name of the cluster")));
         else node.joinIfAbsent(join(request).confirm(isRight).onProgress(step -> progress.accept(step.message())));
-        NodeSetup done = node.prepare();
+        NodeSetup done = prepare(node, request);
         if (!done.isNew())
             throw new ClusterException(
                     Code.ALREADY_IN_CLUSTER,
@@ -62,6 +67,27 @@ public final class Setup {
                             + done.clusterName() + "; choose another directory, or leave that cluster with"
                             + " 'quorate leave'");
         return report(done, dataDir, creates ? "Created" : "Joined");
+    }
+
+    /** Whether a data directory is that of a member of Proxmox VE, or of an unfinished join there. */
+    public static boolean isOfProxmox(Path dataDir) {
+        return Files.isDirectory(dataDir.resolve("proxmox"));
+    }
+
+    private static NodeSetup prepare(ClusterManager.Builder node, JsonObject request) {
+        try {
+            return node.prepare();
+        } catch (ClusterException failed) {
+            String info = request.text("info").orElse("");
+            if (info.isEmpty() || JoinInfo.parse(info).node().isPresent()) throw failed;
+            throw new ClusterException(
+                    failed.code(),
+                    failed.getMessage() + ". This join information looks like that of Proxmox VE; join such a cluster"
+                            + " with 'quorate proxmox join'",
+                    failed.problems(),
+                    failed.isRetryable(),
+                    failed);
+        }
     }
 
     private static Link link(JsonObject request) {

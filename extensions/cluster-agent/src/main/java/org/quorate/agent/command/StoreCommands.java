@@ -4,14 +4,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.Commit;
@@ -20,8 +17,6 @@ import org.quorate.ImportReport;
 import org.quorate.NodeId;
 import org.quorate.Registration;
 import org.quorate.StoreAdmin;
-import org.quorate.StoreChange;
-import org.quorate.StoreEntry;
 import org.quorate.StoreListener;
 import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
@@ -74,10 +69,6 @@ final class StoreCommands {
                 : CompletableFuture.completedFuture(node.store().snapshot());
     }
 
-    private static AdminException notFound(String path) {
-        return new AdminException("there is no entry \"" + path + "\"", Code.NOT_FOUND.name());
-    }
-
     /** Refuses an invalid path as a change would. */
     private static String valid(String path) {
         Transaction unused = Transaction.begin().ifAbsent(path);
@@ -86,13 +77,7 @@ final class StoreCommands {
 
     private static void get(ClusterManager node, AdminRequest request) {
         String path = valid(request.text("path"));
-        request.answer(
-                read(
-                        node,
-                        request,
-                        snapshot ->
-                                snapshot.get(path).map(StoreCommands::withValue).orElseThrow(() -> notFound(path))),
-                answer -> answer);
+        request.answer(read(node, request, snapshot -> Entries.get(snapshot, path)), answer -> answer);
     }
 
     /** Calls {@code reader} on a thread that may wait. Marks its answer, or its refusal, if the replica may be old. */
@@ -114,21 +99,7 @@ final class StoreCommands {
     /** Sends a line for each entry, on a thread that may wait for the client. */
     private static void list(ClusterManager node, AdminRequest request) {
         String path = request.text("path").isEmpty() ? "" : valid(request.text("path"));
-        boolean isRecursive = request.body().isTrue("recursive");
-        request.answer(
-                read(node, request, snapshot -> {
-                    entries(snapshot, path, isRecursive)
-                            .forEach(entry -> request.message(json(entry).put("kind", "entry")));
-                    return new JsonObject().put("version", snapshot.version());
-                }),
-                answer -> answer);
-    }
-
-    private static Stream<StoreEntry> entries(StoreSnapshot snapshot, String path, boolean isRecursive) {
-        Optional<StoreEntry> entry = snapshot.get(path);
-        if (entry.isPresent() && !entry.get().isDirectory()) return entry.stream();
-        if (entry.isEmpty() && !path.isEmpty()) throw notFound(path);
-        return isRecursive ? snapshot.walk(path) : snapshot.list(path).stream();
+        request.answer(read(node, request, snapshot -> Entries.list(request, snapshot, path)), answer -> answer);
     }
 
     private static Transaction transaction(AdminRequest request) {
@@ -163,32 +134,15 @@ final class StoreCommands {
                                 + " end, and no line breaks"));
     }
 
-    /**
-     * Sends a line for each entry that differs, and then one of kind {@code version}. A line of kind {@code snapshot}
-     * comes first if the entries replace all earlier ones.
-     */
     private static void watch(ClusterManager node, AdminRequest request) {
         String path = request.text("path");
         OptionalLong after = request.body().number("after");
-        StoreListener listener = change -> send(request, change);
+        StoreListener listener = change -> Entries.send(request, change);
         request.progress("watching the store");
         Registration watch = after.isPresent()
                 ? node.store().watch(path, after.getAsLong(), listener)
                 : node.store().watch(path, listener);
         request.onGone(watch::close);
-    }
-
-    private static void send(AdminRequest request, StoreChange change) {
-        if (change.isSnapshot()) request.message(line("snapshot"));
-        for (StoreChange.Difference each : change.differences())
-            request.message(each.after()
-                    .map(entry -> line("put").putAll(withValue(entry)))
-                    .orElseGet(() -> line("delete").put("path", each.path())));
-        request.message(line("version").put("version", change.version()).put("merged", change.isMerged()));
-    }
-
-    private static JsonObject line(String kind) {
-        return JsonObject.withSchema().put("kind", kind);
     }
 
     private static void exportTo(ClusterManager node, AdminRequest request) {
@@ -238,21 +192,6 @@ final class StoreCommands {
                 .put("skipped", report.skipped())
                 .put("warnings", report.warnings())
                 .put("text", text.toString());
-    }
-
-    private static JsonObject withValue(StoreEntry entry) {
-        return entry.isDirectory() ? json(entry) : json(entry).putPayload(entry.value());
-    }
-
-    private static JsonObject json(StoreEntry entry) {
-        JsonObject json = new JsonObject()
-                .put("path", entry.path())
-                .put("version", entry.version())
-                .put("time", entry.time())
-                .putNumber(
-                        "writer",
-                        entry.writer().map(id -> OptionalLong.of(id.value())).orElseGet(OptionalLong::empty));
-        return entry.isDirectory() ? json.put("directory", true) : json.put("bytes", entry.size());
     }
 
     private static JsonObject json(Commit commit) {

@@ -26,16 +26,22 @@ public final class Printable {
         return escape(text, true);
     }
 
+    /** An unpaired surrogate has no UTF-8. It stands for a stray byte in the name of a file of Proxmox VE. */
+    private static boolean needsEscape(int c) {
+        return isControl(c) || Character.getType(c) == Character.SURROGATE;
+    }
+
     private static String escape(String text, boolean keepsLayout) {
-        if (text.chars().noneMatch(Printable::isControl)) return text;
+        if (text.codePoints().noneMatch(Printable::needsEscape)) return text;
         StringBuilder out = new StringBuilder(text.length() + 16);
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (!isControl(c) || (keepsLayout && (c == '\n' || c == '\t' || text.startsWith("\r\n", i)))) out.append(c);
+        for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
+            int c = text.codePointAt(i);
+            if (!needsEscape(c) || (keepsLayout && (c == '\n' || c == '\t' || text.startsWith("\r\n", i))))
+                out.appendCodePoint(c);
             else if (c == '\n') out.append("\\n");
             else if (c == '\r') out.append("\\r");
             else if (c == '\t') out.append("\\t");
-            else out.append(String.format(Locale.ROOT, "\\u%04X", (int) c));
+            else out.append(String.format(Locale.ROOT, "\\u%04X", c));
         }
         return out.toString();
     }

@@ -6,14 +6,16 @@ import java.util.stream.Stream;
 import org.quorate.agent.json.Printable;
 
 /** A table with left-aligned columns, separated by two blanks; no blanks at line ends. Escapes control characters. */
-final class TextTable {
+public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
-    TextTable(String... head) {
+    /** Creates a table with these headings. */
+    public TextTable(String... head) {
         rows.add(List.of(head));
     }
 
-    void row(String... cells) {
+    /** Adds a row with a cell for each heading. */
+    public void row(String... cells) {
         if (cells.length != rows.get(0).size())
             throw new IllegalArgumentException("the row has " + cells.length + " cells, the table "
                     + rows.get(0).size() + " columns");
