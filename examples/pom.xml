@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>cluster-cli</artifactId>
     </dependency>
     <dependency>
@@ -43,6 +47,12 @@
       <artifactId>cluster-core</artifactId>
       <type>test-jar</type>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
