@@ -42,6 +42,11 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>cluster-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -24,14 +24,19 @@ class ArchitectureTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
-            .importPackages("org.quorate.agent", "org.quorate.console", "org.quorate.cli", "org.quorate.examples");
+            .importPackages(
+                    "org.quorate.agent",
+                    "org.quorate.console",
+                    "org.quorate.cli",
+                    "org.quorate.examples",
+                    "org.quorate.proxmox");
 
     @ParameterizedTest
-    @CsvSource({"com.fasterxml.., org.quorate.agent.json", "picocli.., org.quorate.cli"})
-    void onePackageKnowsALibrary(String library, String user) {
+    @CsvSource({"com.fasterxml.., org.quorate.agent.json org.quorate.proxmox", "picocli.., org.quorate.cli"})
+    void onePackageOfAModuleKnowsALibrary(String library, String users) {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(user)
+                .resideOutsideOfPackages(users.split(" "))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(library)

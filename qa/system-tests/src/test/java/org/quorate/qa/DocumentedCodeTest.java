@@ -35,6 +35,7 @@ class DocumentedCodeTest {
             import org.quorate.*;
             import org.quorate.agent.EmbeddedAgent;
             import org.quorate.console.*;
+            import org.quorate.proxmox.*;
             import org.quorate.testing.TestCluster;
 
             abstract class Page {
@@ -58,6 +59,7 @@ class DocumentedCodeTest {
                 "docs/moving.md",
                 "docs/agent.md",
                 "docs/console.md",
+                "docs/proxmox.md",
                 "docs/quorum-device.md"
             })
     void compiles(String page) throws IOException {
