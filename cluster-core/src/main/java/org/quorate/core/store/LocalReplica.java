@@ -104,12 +104,11 @@ final class LocalReplica {
 
     /** That no store was created is normal beside daemons. Without quorum, it is not known yet whether there are any. */
     private void warn() {
+        if (condition.isAbsent() && !group.isQuorate()) return;
         isWarned = true;
-        if (!condition.isAbsent() || (group.isQuorate() && !isBesideDaemons.getAsBoolean()))
-            LOG.warn("node {}: {}", self, status().message());
-        else if (group.isQuorate())
+        if (condition.isAbsent() && isBesideDaemons.getAsBoolean())
             LOG.info("node {}: the cluster has no store; if you need one, run 'quorate store create'", self);
-        else setWarning(group.loop().nowNanos() + WARN_NANOS);
+        else LOG.warn("node {}: {}", self, status().message());
     }
 
     private void begin(Content content, boolean isVisible) {
@@ -147,7 +146,12 @@ final class LocalReplica {
     /** Passes an input to the engine. While the replica is replaced, requests fail. */
     void accept(ReplicaInput input) {
         if (input instanceof ReplicaInput.Configured newest) configuration = newest;
-        if (input instanceof ReplicaInput.Quorate newest) quorum = newest;
+        if (input instanceof ReplicaInput.Quorate newest) {
+            boolean isGained = newest.isQuorate() && !newest.equals(quorum);
+            if (isGained && condition.isAbsent() && !isWarned)
+                setWarning(group.loop().nowNanos() + WARN_NANOS);
+            quorum = newest;
+        }
         if (running != null) running.driver.accept(input);
         else if (input instanceof ReplicaInput.Submit change && !leases.decided(change.ticket(), Optional.empty()))
             requests.failed(change.ticket(), Failure.READ_ONLY);
