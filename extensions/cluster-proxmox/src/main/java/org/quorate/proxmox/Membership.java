@@ -99,18 +99,15 @@ final class Membership implements ClusterListener {
 
     /** Proxmox shows the members of that group as online, and its HA manager would recover guests onto this node. */
     private void decideOnStatistics() {
-        boolean isSafe = options.hasStatistics
-                && files.read(engine -> {
-                    Inode resources = engine.tree().find(HA_RESOURCES);
-                    return engine.isFollowing()
-                            && (resources == null
-                                    || ISO_8859_1
-                                            .decode(resources.content())
-                                            .toString()
-                                            .isBlank());
-                });
-        if (isSafe != wantsStatistics)
-            statistics.accept(new Input.Wanted(isSafe, HA_RESOURCES + " may have services, which must not move here"));
+        if (!options.hasStatistics) return;
+        boolean isFollowing = files.read(FilesEngine::isFollowing);
+        Inode resources = files.read(FilesEngine::tree).find(HA_RESOURCES);
+        boolean isSafe = isFollowing
+                && (resources == null
+                        || ISO_8859_1.decode(resources.content()).toString().isBlank());
+        String why =
+                isFollowing ? HA_RESOURCES + " has services, which must not move here" : "it does not follow the files";
+        if (isSafe != wantsStatistics) statistics.accept(new Input.Wanted(isSafe, why));
         wantsStatistics = isSafe;
     }
 
