@@ -48,6 +48,7 @@ class LinkageTest {
                 "org.quorate.core.json.StrictJson",
                 "org.quorate.agent.EmbeddedAgent",
                 "org.quorate.console.Console",
+                "org.quorate.proxmox.ProxmoxNode",
                 "org.quorate.testing.TestCluster"
             })
     void everythingResolvesInTheModuleOf(String member) throws Exception {

@@ -36,7 +36,7 @@ class ApiCompatibilityTest {
     private static final Path RELEASED = Path.of("src/test/resources/compatibility/api.txt");
 
     private static final Set<String> EXPORTED =
-            Set.of("org.quorate", "org.quorate.spi", "org.quorate.engine", "org.quorate.micrometer");
+            Set.of("org.quorate", "org.quorate.spi", "org.quorate.engine", "org.quorate.micrometer", "org.quorate.proxmox");
 
     private static final List<String> FURTHER_CLASSES = List.of(
             "org.quorate.testing.TestCluster",
