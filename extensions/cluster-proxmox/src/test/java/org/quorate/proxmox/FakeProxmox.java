@@ -57,6 +57,10 @@ public final class FakeProxmox implements AutoCloseable {
     private static final Identity IDENTITY =
             CertificateAuthority.selfSigned(CertificateAuthority.newKey(RANDOM), Instant.EPOCH, RANDOM);
 
+    static {
+        System.setProperty("sun.net.httpserver.nodelay", "true"); // otherwise each answer takes 40 ms
+    }
+
     /** With status 0, the server hangs up instead; with status 1, it sends a part and then nothing. */
     record Reply(int status, String body) {}
 

@@ -106,6 +106,7 @@ public final class FakePmxcfs implements AutoCloseable {
 
         @Override
         public void onMembersChange(GroupChange change) {
+            if (change.members().isEmpty()) return; // its node stops
             synchronized (FakePmxcfs.this) {
                 daemon.onMembers(change.members(), !change.joined().isEmpty());
             }
