@@ -405,7 +405,10 @@ public final class Agent {
         try {
             boolean mayWaitLong = formation != null || !awaited.isEmpty();
             if (mayWaitLong && last.cancel(false)) return; // closes the node if it starts just now
-            last.get(START_SECONDS, TimeUnit.SECONDS).close();
+            ClusterManager running = last.get(START_SECONDS, TimeUnit.SECONDS);
+            NodeStarter owner = starter;
+            if (owner != null) owner.stop();
+            else running.close();
         } catch (TimeoutException slow) {
             last.cancel(false); // closes the node when it has started
             events.event("leave-failed", new JsonObject().put("why", "the node was still starting"));

@@ -114,7 +114,7 @@ class ProxmoxCommandTest {
                 run(1, "create", "orchard");
                 assertThat(err).contains("already in");
                 run(1, "leave");
-                assertThat(pve.names()).contains("jvm");
+                assertThat(err).contains("pvecm delnode");
             }
         }
     }

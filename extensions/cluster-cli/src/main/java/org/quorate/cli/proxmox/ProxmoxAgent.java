@@ -1,6 +1,7 @@
 package org.quorate.cli.proxmox;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -12,6 +13,7 @@ import org.quorate.Registration;
 import org.quorate.StoreSnapshot;
 import org.quorate.agent.Agent;
 import org.quorate.agent.EventLog;
+import org.quorate.agent.NodeStarter;
 import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.command.Entries;
 import org.quorate.agent.json.JsonObject;
@@ -22,7 +24,7 @@ import org.quorate.proxmox.ProxmoxFiles;
 import org.quorate.proxmox.ProxmoxNode;
 
 /** Starts a member of Proxmox VE for an agent, and executes the requests {@code proxmox}. The console offers none of them. */
-public final class ProxmoxAgent {
+public final class ProxmoxAgent implements NodeStarter {
     private static final Map<String, BiConsumer<ProxmoxNode, AdminRequest>> COMMANDS = Map.of(
             "proxmox status", (node, r) -> r.succeed(ProxmoxReports.status(node)),
             "proxmox guests", (node, r) -> read(node, r, files -> ProxmoxReports.guests(node.guests())),
@@ -31,6 +33,26 @@ public final class ProxmoxAgent {
             "proxmox watch", ProxmoxAgent::watch,
             "proxmox put", ProxmoxAgent::put,
             "proxmox delete", (node, r) -> change(node, r, node.files().delete(r.text("path"))));
+
+    /** The library refuses these, too, but its advice is for a plain Corosync cluster. */
+    private static final List<String> FOR_PVECM = List.of(
+            "leave",
+            "delnode",
+            "join-info",
+            "join-token",
+            "join-password",
+            "rotate-key",
+            "set votes",
+            "set token",
+            "set coefficient",
+            "set crypto",
+            "set two-node",
+            "link add",
+            "link change",
+            "link remove",
+            "link priority",
+            "qdevice setup",
+            "qdevice remove");
 
     private final ProxmoxNode.Builder builder;
     private final CompletableFuture<ProxmoxNode> started = new CompletableFuture<>();
@@ -43,15 +65,23 @@ public final class ProxmoxAgent {
     public static Agent create(Path dataDir, ProxmoxNode.Builder builder, EventLog events) {
         ProxmoxAgent owner = new ProxmoxAgent(builder);
         Agent agent = new Agent(dataDir, dataDir.resolve("proxmox/corosync.conf"), ClusterManager::builder, events);
-        agent.startWith(owner::start);
+        agent.startWith(owner);
         AgentCommands commands = agent.commands();
         COMMANDS.forEach((name, command) -> commands.addHandler(
                 name,
                 request -> commands.whenStarted(request, (node, same) -> command.accept(owner.started.join(), same))));
+        for (String name : FOR_PVECM)
+            commands.addHandler(
+                    name,
+                    request -> request.fail(
+                            "Proxmox VE manages this cluster; use pvecm or /etc/pve/corosync.conf on one of its nodes. To"
+                                    + " remove this node, stop it and run 'pvecm delnode NAME' there",
+                            Code.REFUSED.name()));
         return agent;
     }
 
-    private CompletableFuture<ClusterManager> start(Consumer<ClusterManager.Builder> settings) {
+    @Override
+    public CompletableFuture<ClusterManager> start(Consumer<ClusterManager.Builder> settings) {
         CompletableFuture<ProxmoxNode> start = builder.configure(settings).startAsync();
         CompletableFuture<ClusterManager> cluster = new CompletableFuture<>();
         AgentCommands.then(start, (node, failure) -> {
@@ -64,6 +94,11 @@ public final class ProxmoxAgent {
         });
         AgentCommands.then(cluster, (node, failure) -> start.cancel(false));
         return cluster;
+    }
+
+    @Override
+    public void stop() {
+        started.join().close();
     }
 
     /** Calls {@code reader} on a thread that may wait. Marks its answer, or its refusal, if the files may be old. */

@@ -35,8 +35,8 @@ import org.quorate.qa.compatibility.ApiListing.Declaration;
 class ApiCompatibilityTest {
     private static final Path RELEASED = Path.of("src/test/resources/compatibility/api.txt");
 
-    private static final Set<String> EXPORTED =
-            Set.of("org.quorate", "org.quorate.spi", "org.quorate.engine", "org.quorate.micrometer", "org.quorate.proxmox");
+    private static final Set<String> EXPORTED = Set.of(
+            "org.quorate", "org.quorate.spi", "org.quorate.engine", "org.quorate.micrometer", "org.quorate.proxmox");
 
     private static final List<String> FURTHER_CLASSES = List.of(
             "org.quorate.testing.TestCluster",
