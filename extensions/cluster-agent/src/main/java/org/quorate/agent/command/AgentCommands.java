@@ -74,6 +74,8 @@ public final class AgentCommands {
         all.putAll(ChangeCommands.ALL);
         all.putAll(StoreCommands.ALL);
         all.putAll(LeaseCommands.ALL);
+        all.put("services move", MoveCommands::move);
+        all.put("services drain", MoveCommands::drain);
         all.put("nodes", report(StatusJson::nodes, StatusText::nodes));
         all.put("members", report(StatusJson::members, s -> StatusText.members(s, ZoneId.systemDefault())));
         all.put("links", report(StatusJson::links, LinksText::of));
