@@ -30,6 +30,12 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>cluster-agent</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
