@@ -54,7 +54,8 @@ class HandoverFaultsTest {
             cluster.partition(2);
             finish.countDown();
 
-            until(() -> lab.task(1).request() == 2 && lab.status(1).state() == State.RUNNING);
+            until(() -> lab.task(1).answers() && lab.status(1).state() == State.RUNNING);
+            assertThat(lab.task(1).request()).isEqualTo(2);
             assertThat(lab.task(1).token).isEqualTo(token);
             until(() -> lab.task(2).calls.contains("discard"));
         }
