@@ -266,7 +266,7 @@ class ProxmoxJoinTest {
         Thread caller = Thread.currentThread();
         if (step.equals("ADD"))
             pve.faults.put(ADD, usual -> {
-                usual.get();
+                Reply unused = usual.get();
                 caller.interrupt();
                 return new Reply(1, "{");
             });
