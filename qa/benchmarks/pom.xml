@@ -28,6 +28,12 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>cluster-proxmox</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>system-tests</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
