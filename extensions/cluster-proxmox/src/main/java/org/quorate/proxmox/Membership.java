@@ -3,20 +3,21 @@ package org.quorate.proxmox;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.time.Clock;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
 import org.quorate.GroupMember;
 import org.quorate.Member;
+import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.View;
 import org.quorate.proxmox.pmxcfs.FilesEngine;
@@ -113,9 +114,11 @@ final class Membership implements ClusterListener {
 
     List<NodeInfo> nodes() {
         List<GroupMember> online = files.read(FilesEngine::members);
-        View view = node.view();
-        return Stream.concat(view.members().stream(), view.quorum().missing().stream())
-                .sorted(Comparator.comparing(Member::id))
+        SortedMap<NodeId, Member> listed = new TreeMap<>();
+        // the quorum of the view does not follow a reload
+        for (Member each : node.quorum().missing()) listed.put(each.id(), each);
+        for (Member each : node.view().members()) listed.put(each.id(), each);
+        return listed.values().stream()
                 .map(each -> new NodeInfo(
                         each.name(),
                         each.id(),
