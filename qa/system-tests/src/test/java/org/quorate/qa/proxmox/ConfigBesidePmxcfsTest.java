@@ -38,7 +38,7 @@ class ConfigBesidePmxcfsTest {
         cluster.stopNode(3);
         cluster.changeConfig(old -> old.without(3));
         assertFollows();
-        assertThat(jvm.ask("nodes")).doesNotContain("pve3");
+        cluster.await("the JVM lists it no more", () -> !jvm.ask("nodes").contains("pve3"));
 
         jvm.run("close");
         jvm = cluster.startJvm();

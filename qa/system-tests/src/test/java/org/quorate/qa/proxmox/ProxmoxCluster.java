@@ -252,7 +252,7 @@ public final class ProxmoxCluster implements AutoCloseable {
         conf = change.apply(conf);
         String steps = "cd /etc/pve && mkdir -p priv/lock && mkdir priv/lock/file-corosync_conf"
                 + " && printf %s \"$0\" >corosync.conf.new && mv corosync.conf.new corosync.conf"
-                + " && rmdir priv/lock/file-corosync_conf";
+                + " && { rmdir priv/lock/file-corosync_conf || true; }"; // the new list can end the quorum
         in(1, "sh", "-c", steps, conf.text()).outputOrFail(steps);
         await(
                 "Corosync has reloaded",
