@@ -76,9 +76,9 @@ class StreamFailuresTest {
             CompletableFuture<Void> write = OwnThread.call("writer", () -> StreamsTest.fill(separated.output()));
 
             cluster.partition(3, 4);
-            assertThatIOException().isThrownBy(separated.input()::available);
             assertThatThrownBy(read::get).hasMessageContaining("left the view");
             assertThatThrownBy(write::get).hasMessageContaining("left the view");
+            assertThatIOException().isThrownBy(separated.input()::available);
             assertThat(failureOf(streams.open("node-3", "deaf")).code()).isEqualTo(Code.UNREACHABLE);
             assertThat(cluster.node(1).isQuorate()).isFalse();
             staying.output().write(7);
