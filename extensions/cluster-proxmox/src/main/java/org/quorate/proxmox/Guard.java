@@ -3,7 +3,7 @@ package org.quorate.proxmox;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.quorate.ClusterManager;
+import java.util.function.Supplier;
 import org.quorate.proxmox.pmxcfs.Input;
 
 /**
@@ -16,14 +16,15 @@ final class Guard implements Runnable {
     /** Counting checks, not time, keeps a pause of the whole process from looking like a listener that hangs. */
     private static final int MAX_LATE_CHECKS = 5;
 
-    private final ClusterManager node;
+    private final Supplier<CompletableFuture<?>> probes;
     private final List<GroupDriver<?>> drivers;
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     private long busyNanos;
     private int lateChecks;
 
-    Guard(ClusterManager node, List<GroupDriver<?>> drivers) {
-        this.node = node;
+    /** Each of the {@code probes} completes in a callback of the node. */
+    Guard(Supplier<CompletableFuture<?>> probes, List<GroupDriver<?>> drivers) {
+        this.probes = probes;
         this.drivers = drivers;
     }
 
@@ -38,7 +39,7 @@ final class Guard implements Runnable {
         } else if (!isCatchingUp && lateChecks < MAX_LATE_CHECKS && ++lateChecks == MAX_LATE_CHECKS) {
             report(true);
         }
-        if (probe.isDone()) probe = node.status(); // completes in a callback
+        if (probe.isDone()) probe = probes.get();
     }
 
     private void report(boolean isStalled) {
