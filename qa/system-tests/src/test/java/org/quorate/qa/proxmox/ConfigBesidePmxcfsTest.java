@@ -77,13 +77,14 @@ class ConfigBesidePmxcfsTest {
         jvm.run("close");
         cluster.addNode(3);
         Remote mount = cluster.mount(1);
+        mount.await("put ready 10 1", "done"); // the daemons have been without quorum
         mount.run("start-writing written");
 
         jvm = cluster.client(JVM, NodeClient.class);
         String start = cluster.startNode(jvm);
         String end = start.equals("done") ? jvm.await("end", "failed") : start;
 
-        assertThat(end).startsWith("failed CONFIG_VERSION_MISMATCH").contains("30", "/etc/pve/corosync.conf");
+        assertThat(end).startsWith("failed CONFIG_VERSION_MISMATCH").contains("30", "/etc/corosync/corosync.conf");
         cluster.hosts().awaitQuorate(1, PATIENCE, 10, 20, 30);
         System.out.println("beside a JVM that lacks a node: " + mount.writes());
         mount.run("stop-writing");
@@ -129,6 +130,8 @@ class ConfigBesidePmxcfsTest {
     @EnabledIfSystemProperty(named = "pvecm", matches = ".+", disabledReason = "needs -Dpvecm=PROGRAM")
     void itFollowsAndIsRemovedByTheRealPvecm() {
         cluster.mount(1).run("mkdir priv", "mkdir priv/lock");
+        cluster.in(1, "sh", "-c", "mkdir -p \"$(readlink -m /var/lock)\"")
+                .outputOrFail("the directory of pvecm's lock");
         jvm.run("lock-file corosync.conf 10");
         assertThat(cluster.in(1, System.getProperty("pvecm"), "delnode", "jvm").output())
                 .contains("got lock request timeout");
