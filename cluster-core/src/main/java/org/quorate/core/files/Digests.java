@@ -38,7 +38,8 @@ public final class Digests {
         }
     }
 
-    private static byte[] sha256(byte[] bytes) {
+    /** Returns the 32 bytes of the SHA-256. */
+    public static byte[] sha256(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException missing) {

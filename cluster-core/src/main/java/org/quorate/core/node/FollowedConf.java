@@ -2,11 +2,10 @@ package org.quorate.core.node;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ConfFile;
+import org.quorate.core.files.Digests;
 import org.quorate.core.runtime.loop.ConfigurationSource;
 
 /** A corosync.conf that another program keeps current, and a key file that it does not name. */
@@ -39,12 +38,7 @@ final class FollowedConf implements ConfigurationSource {
 
     @Override
     public Optional<byte[]> followedDigest() {
-        try {
-            return Optional.of(
-                    MessageDigest.getInstance("SHA-256").digest(last.text().getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every Java runtime has SHA-256", missing);
-        }
+        return Optional.of(Digests.sha256(last.text().getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override
