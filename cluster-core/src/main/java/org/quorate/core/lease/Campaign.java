@@ -177,7 +177,7 @@ final class Campaign {
         return closed;
     }
 
-    /** Makes the present request the last one, and returns it. A term goes on until it is told to stop. */
+    /** Makes the present request the last one, and returns it. Does not stop a term that is running. */
     synchronized LocalLease finish() {
         LocalLease last = requireNonNull(round).lease;
         if (!isClosing) last.mustWithdraw.thenRunAsync(this::close, workers);

@@ -17,8 +17,8 @@ import org.quorate.engine.Effects;
  *
  * <p>Every node reports an unknown node once. A node that {@linkplain #giveWay gives way} also stops if fresh joins
  * still name it after {@link #PATIENCE_NANOS}. Until then, a member of the others' ring stays, because it may get the
- * new list through that ring. A node outside cannot get in, since nobody believes its failed list (totem.md 2.6), so it
- * stands aside: it only tells them not to wait for it. Confined to the event loop.
+ * new list through that ring. A node outside cannot get in, since the others ignore its failed list (totem.md 2.6), so it
+ * stands aside: it only asks them not to wait for it. Confined to the event loop.
  */
 final class UnknownNodes {
     /** How long a node waits for a reload that lists the unknown node. */

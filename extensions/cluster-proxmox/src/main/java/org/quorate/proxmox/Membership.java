@@ -83,7 +83,7 @@ final class Membership implements ClusterListener {
         return files(options.allowsWrites);
     }
 
-    /** Returns the files for one caller, who may write if it says so. */
+    /** Returns the files, writable or not regardless of the options. */
     ProxmoxFiles files(boolean allowsWrites) {
         return new FilesHandle(replica, watches, changes, locks, new PathRules(options.showsSecrets), allowsWrites);
     }
