@@ -165,7 +165,7 @@ public final class Agent {
             socket = open;
             events.event("start", new JsonObject().putAll(start).putAll(ConfFields.of(confFile(), dataDir)));
             LockedJob.killFormerJobs(dataDir);
-            begin();
+            begin(node); // requests may already wait for it
             end = ending.join();
             closeNode();
         } catch (AdminException refused) { // for example because another agent is running on the directory
@@ -361,7 +361,18 @@ public final class Agent {
                     "this agent was started with --form, so it finds its cluster by itself; 'quorate status' shows how"
                             + " far it is",
                     Code.REFUSED.name());
-        if (!node.isCompletedExceptionally())
+        CompletableFuture<ClusterManager> present = node;
+        if (!present.isDone() && !Files.exists(confFile())) { // the start is about to find that there is no cluster
+            AgentCommands.then(present, (started, failure) -> {
+                try {
+                    setUp(request);
+                } catch (AdminException refused) {
+                    request.fail(refused);
+                }
+            });
+            return;
+        }
+        if (!present.isCompletedExceptionally())
             throw new AdminException(
                     "the node in " + dataDir + " is already in a cluster; leave it first with 'quorate leave'",
                     Code.ALREADY_IN_CLUSTER.name());

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.agent.socket.AdminException;
@@ -89,6 +91,17 @@ class WaitingAgentTest {
         agent.awaitPrinted("\"state\":\"STANDALONE\"", "\"event\":\"cluster\",\"cluster\":\"orchard\"");
         agent.awaitPrinted("\"node\":1,\"event\":\"group\",\"group\":\"news\"");
         assertThatThrownBy(() -> agent.ask(create("garden"))).hasMessageContaining("is already in a cluster");
+    }
+
+    /** The socket is open before the start begins. */
+    @Test
+    void answersRequestsThatComeBeforeTheStart() {
+        AgentCommands commands = agent.agent().commands();
+        CompletableFuture<JsonObject> nodes = commands.execute(command("nodes"), line -> {});
+        CompletableFuture<JsonObject> created = commands.execute(create("orchard"), line -> {});
+        agent.launch();
+        assertThat(nodes).failsWithin(TestAgent.TIMEOUT).withThrowableThat().withMessageContaining("quorate create");
+        assertThat(created.join().text("cluster")).hasValue("orchard");
     }
 
     @Test
