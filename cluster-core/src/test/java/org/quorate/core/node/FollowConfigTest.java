@@ -89,6 +89,7 @@ class FollowConfigTest {
             outdated.admin().reloadHere().join();
             assertThat(outdated.status().join().configVersion()).isEqualTo(4);
 
+            outdated.whenReady().join();
             outdated.store().put("after", new byte[1]).join();
             assertThat(current.status().join().configVersion()).isEqualTo(4);
         }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.agent.json.JsonFormatException;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
+import org.quorate.agent.socket.AdminException;
 import org.quorate.proxmox.FakeProxmox;
 import org.quorate.proxmox.pmxcfs.FakePmxcfs;
 import org.quorate.testkit.LoopbackAddress;
@@ -63,9 +64,8 @@ class ProxmoxCommandTest {
         CompletableFuture<Integer> exit = new CompletableFuture<>();
         new Thread(() -> exit.complete(execute(log, log, words))).start();
         await().atMost(TIMEOUT)
-                .until(() -> exit.isDone()
-                        || (AdminClient.isServing(temp.resolve("jvm"))
-                                && ask("proxmox status").isTrue("current")));
+                .ignoreException(AdminException.class) // no socket yet, or the node is still starting
+                .until(() -> exit.isDone() || ask("proxmox status").isTrue("current"));
         assertThat(exit).as(log.toString()).isNotDone();
         return () -> {
             ask("stop");

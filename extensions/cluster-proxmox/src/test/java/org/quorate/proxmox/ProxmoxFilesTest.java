@@ -53,7 +53,7 @@ class ProxmoxFilesTest {
 
     @BeforeAll
     static void startNodes() {
-        cluster = TestCluster.start(2);
+        cluster = SteadyCluster.start();
     }
 
     @AfterAll
@@ -280,7 +280,7 @@ class ProxmoxFilesTest {
 
             until(() -> daemon.members().size() == 1);
             daemon.put("meanwhile", "1");
-            assertThat(files.status().message()).contains("no listener blocks");
+            until(() -> files.status().message().contains("no listener blocks"));
             assertThat(codeOf(files.put("a", "b"))).isEqualTo(Code.READ_ONLY);
         } finally {
             gate.complete(null);

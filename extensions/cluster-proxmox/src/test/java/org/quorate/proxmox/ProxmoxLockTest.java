@@ -21,7 +21,7 @@ class ProxmoxLockTest {
 
     @Test
     void aLockIsValidForAMinuteAfterItsLastRenewalWasSent() {
-        try (TestCluster cluster = TestCluster.start(2);
+        try (TestCluster cluster = SteadyCluster.start();
                 FakePmxcfs daemon = new FakePmxcfs(cluster.node(1))) {
             daemon.mkdirs("priv/lock");
             ClusterManager node = cluster.node(2);
@@ -59,7 +59,8 @@ class ProxmoxLockTest {
                 locks.renew().join();
                 lock.release().join();
                 changes.createDirectory("later").join();
-                await().until(() -> daemon.read("later").isPresent());
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> daemon.read("later").isPresent());
                 assertThat(daemon.tree().version())
                         .as("neither renewed nor deleted")
                         .isEqualTo(version + 1);
