@@ -56,8 +56,11 @@ public interface ClusterAdmin {
     /**
      * Removes this node from the cluster, which undoes creating or joining it: the other members remove it from the
      * node list, it stops, and its files are moved to a backup. With {@link ChangeOptions#force}, it leaves even if the
-     * other members do not respond; remove it there afterwards. A node that was removed cannot hand its services over, so
-     * call {@link ClusterManager#drain} first if it runs a {@link MovableTask}.
+     * other members do not respond; remove it there afterwards.
+     *
+     * <p>A node that offers a {@link MovableTask} first drains as in {@link ClusterManager#close}, which adds to the
+     * timeout. Unless forced, it does so only after the members have agreed. If the removal still fails, the node stays a
+     * member without offers, and the message says so.
      */
     CompletableFuture<ChangeReport> leave();
 

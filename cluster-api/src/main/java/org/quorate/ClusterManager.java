@@ -417,8 +417,8 @@ public interface ClusterManager extends AutoCloseable {
         Builder leaseTime(Duration time);
 
         /**
-         * Sets how long {@link ClusterManager#close} and {@link SingletonService#close} try to move a {@link MovableTask}
-         * with its state: zero to one day, default 20 seconds.
+         * Sets how long {@link ClusterManager#close}, {@link ClusterManager#leave} and {@link SingletonService#close} try
+         * to move a {@link MovableTask} with its state: zero to one day, default 20 seconds.
          */
         default Builder drainTime(Duration time) {
             throw new UnsupportedOperationException("drainTime");

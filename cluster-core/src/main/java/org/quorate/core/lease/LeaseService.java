@@ -216,8 +216,8 @@ public final class LeaseService implements NodeService, LockService {
     }
 
     /** Whether {@link #drainBeforeClose} has anything to do. */
-    public boolean offersMovableService() {
-        return singletons.offersMovable();
+    public boolean drainsBeforeClose() {
+        return singletons.drainsBeforeClose();
     }
 
     /** Hands the movable services over. Blocks for up to the drain time. Several threads may call this. */

@@ -85,13 +85,13 @@ final class Singletons {
         });
     }
 
-    boolean offersMovable() {
-        return offers.stream().anyMatch(each -> each.movable().isPresent());
+    boolean drainsBeforeClose() {
+        return !drainTime.isZero()
+                && offers.stream().anyMatch(each -> each.movable().isPresent());
     }
 
     void drainBeforeClose() {
-        if (offersMovable() && !drainTime.isZero())
-            new Drain(List.copyOf(offers), drainTime, false, leases::submit).awaitMovable();
+        if (drainsBeforeClose()) new Drain(List.copyOf(offers), drainTime, false, leases::submit).awaitMovable();
     }
 
     private final class Handle implements SingletonService {

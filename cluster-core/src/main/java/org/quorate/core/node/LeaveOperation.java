@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ChangeException;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
 import org.quorate.ClusterException;
@@ -18,11 +19,13 @@ import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 
 /**
- * Removes this node from its cluster: the other members remove it from the node list, it stops, and its files are
- * backed up.
+ * Removes this node from its cluster: it hands its movable services over, the other members remove it from the node list,
+ * it stops, and its files are backed up.
  */
 final class LeaveOperation {
     private static final String WHAT = "leaving the cluster";
+    private static final String DRAINED =
+            "; the node stays a member, but it has been drained: let it leave again, or restart its application";
 
     private final NodeParts node;
     private final String name;
@@ -30,6 +33,7 @@ final class LeaveOperation {
     private final ChangeOptions options;
     private final Runnable stay;
     private final CompletableFuture<ChangeReport> left = new CompletableFuture<>();
+    private volatile boolean isDrained;
 
     /** {@code stay} is called if the node does not leave. */
     LeaveOperation(NodeParts node, String name, NodeEnvironment environment, ChangeOptions options, Runnable stay) {
@@ -45,15 +49,35 @@ final class LeaveOperation {
      * options force it.
      */
     CompletableFuture<ChangeReport> begin(ChangeService changes) {
-        askOthers(node.runtime().membership(), changes, options)
+        drain(changes)
+                .thenCompose(drained -> askOthers(node.runtime().membership(), changes, options))
                 .whenComplete((report, refusal) -> OwnThread.start(
                         OwnThread.name(node.runtime().id(), "leave"), () -> othersAnswered(report, refusal)));
         return left;
     }
 
+    /** A removed node has no streams, so this comes first. It cannot be taken back, so the members have to agree before. */
+    private CompletableFuture<?> drain(ChangeService changes) {
+        CompletableFuture<Boolean> nothing = CompletableFuture.completedFuture(true);
+        if (!node.leases().drainsBeforeClose() || !hasOthers(node.runtime().membership())) return nothing;
+        return (options.isForced() ? nothing : changes.rehearseLeave(options))
+                .thenCompose(agreed ->
+                        OwnThread.call(OwnThread.name(node.runtime().id(), "leave"), () -> {
+                            options.progress()
+                                    .accept(new Progress("DRAINING", "moving the services to other nodes", 0));
+                            isDrained = true;
+                            node.leases().drainBeforeClose();
+                            return true;
+                        }));
+    }
+
+    private static boolean hasOthers(Membership node) {
+        return node.view().members().size() + node.quorum().missing().size() > 1;
+    }
+
     /** Lets the other members remove {@code node}; a node that is alone has none. */
     static CompletableFuture<ChangeReport> askOthers(Membership node, ChangeService changes, ChangeOptions options) {
-        if (node.view().members().size() + node.quorum().missing().size() > 1) return changes.leave(options);
+        if (hasOthers(node)) return changes.leave(options);
         return CompletableFuture.completedFuture(report(List.of()));
     }
 
@@ -61,10 +85,19 @@ final class LeaveOperation {
         return new ChangeReport(WHAT, OptionalLong.empty(), warnings, List.of(), "", "");
     }
 
+    private Throwable explained(Throwable refusal) {
+        if (!isDrained || !(refusal instanceof ChangeException why)) return refusal;
+        return new ChangeException(
+                why.getMessage() + DRAINED,
+                why.problems(),
+                why.isRetryable(),
+                why.configuration().orElse(""));
+    }
+
     private void othersAnswered(@Nullable ChangeReport report, @Nullable Throwable refusal) {
         if (refusal != null && !options.isForced()) {
             stay.run();
-            left.completeExceptionally(Futures.cause(refusal));
+            left.completeExceptionally(explained(Futures.cause(refusal)));
             return;
         }
         try {

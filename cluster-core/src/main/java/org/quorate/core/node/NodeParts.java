@@ -54,7 +54,7 @@ public record NodeParts(NodeRuntime runtime, StoreService store, StreamService s
     /** Hands movable services over, gives the holders of locks their declared time to stop, and then leaves the ring. */
     @Override
     public void close() {
-        if (runtime.state() == NodeState.MEMBER && (leases.offersMovableService() || leases.hasDeclaredStopTime())) {
+        if (runtime.state() == NodeState.MEMBER && (leases.drainsBeforeClose() || leases.hasDeclaredStopTime())) {
             // the holders may need callbacks to stop
             if (runtime.inCallback() && closeOnOwnThread()) return;
             try {

@@ -364,6 +364,14 @@ public final class ChangeService implements AutoCloseable {
         return make(ChangeIntent.remove(self, Purpose.LEAVE), options);
     }
 
+    /** Fails as {@link #leave} would, but changes nothing. The options must not force it. */
+    public CompletableFuture<Boolean> rehearseLeave(ChangeOptions options) {
+        return submit(options, rest -> {
+            new ConfigChange(context, ChangeIntent.remove(self, Purpose.LEAVE), rest.onProgress(step -> {})).rehearse();
+            return true;
+        });
+    }
+
     /** Tells all members the certificate of this node, if it was renewed. Repeats that until it succeeds. */
     public void publishRenewedCertificate() {
         run(this::publishCertificate);

@@ -1,6 +1,7 @@
 package org.quorate.core.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.core.lease.MovingLab.PATIENT;
 import static org.quorate.core.lease.MovingLab.until;
 
@@ -12,10 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ChangeException;
+import org.quorate.ChangeOptions;
 import org.quorate.ClusterManager;
 import org.quorate.Formation;
+import org.quorate.JoinRequest;
+import org.quorate.Link;
 import org.quorate.SingletonService;
 import org.quorate.testing.TestCluster;
+import org.quorate.testkit.FreePort;
 import org.quorate.testkit.LoopbackAddress;
 
 /** Closing and draining do not wait for what cannot happen. */
@@ -87,6 +93,64 @@ class DrainTest {
             within(CompletableFuture.runAsync(cluster.node(1)::close));
 
             assertThat(lab.task(1).calls).containsExactly("close");
+        }
+    }
+
+    private static ClusterManager.Builder stored(Path top, String name, int port, int joinPort) {
+        String address = LoopbackAddress.random();
+        return ClusterManager.builder()
+                .dataDir(top.resolve(name))
+                .nodeName(name)
+                .link(Link.udp(0, address, port))
+                .joinAddress(address, joinPort)
+                .leaseTime(Duration.ofMinutes(10))
+                .drainTime(Duration.ofSeconds(90));
+    }
+
+    @Test
+    void leavingDrainsOnlyAfterTheMembersHaveAgreed(@TempDir Path top) throws Exception {
+        int port = FreePort.udp();
+        int joinPort = FreePort.tcp();
+        try (ClusterManager apple = stored(top, "apple", port, joinPort)
+                        .createIfAbsent("orchard")
+                        .start();
+                ClusterManager pear = stored(top, "pear", port, joinPort)
+                        .joinIfAbsent(JoinRequest.of(apple.admin().joinInfo().get())
+                                .port(joinPort)
+                                .token(apple.admin()
+                                        .createJoinToken(Duration.ofMinutes(5))
+                                        .get()))
+                        .start()) {
+            CountingTask staying = new CountingTask();
+            CountingTask leaving = new CountingTask();
+            apple.singleton("counter", PATIENT.prefer("pear"), staying);
+            pear.singleton("counter", PATIENT.prefer("pear"), leaving);
+            until(() -> leaving.request() == 1);
+
+            pear.admin().with(ChangeOptions.DEFAULT.dryRun()).leave().get();
+            assertThatThrownBy(pear.admin()
+                            .with(ChangeOptions.DEFAULT.ifVersion(99))
+                            .leave()::get)
+                    .hasMessageEndingWith("look at it and try again");
+            assertThat(leaving.calls).containsExactly("start");
+
+            // another change comes first while the node drains
+            long version = pear.status().get().configVersion();
+            leaving.on("copy", () -> apple.admin().setNodeVotes("apple", 2).get());
+            assertThatThrownBy(pear.admin()
+                            .with(ChangeOptions.DEFAULT.ifVersion(version))
+                            .leave()::get)
+                    .hasCauseInstanceOf(ChangeException.class)
+                    .hasMessageContainingAll("not " + version, "has been drained");
+            until(() -> staying.request() == 2);
+
+            leaving.mend();
+            pear.singleton("counter", PATIENT.prefer("pear"), leaving);
+            until(() -> apple.services().offers().get().get("counter").size() == 2);
+            apple.services().move("counter", "pear").get();
+            pear.leave().get();
+            until(staying::answers);
+            assertThat(staying.request()).isEqualTo(3);
         }
     }
 
