@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The two nodes may run different versions of the application, so begin the state with a format number.
  *
- * <p>Applications implement this interface and the two nested ones. Their methods may wait.
+ * <p>Applications implement this interface and the two nested ones. Their methods may wait, but an attempt fails if no
+ * state is sent or confirmed for 30 seconds, or for the longest {@linkplain SingletonOptions#pause pause} if that is more.
  */
 @NullMarked
 public interface MovableTask extends SingletonTask {

@@ -40,7 +40,8 @@ final class Drain {
     Drain(List<Offer> offers, Duration timeout, boolean isPatient, Consumer<LeaseInput> engine) {
         deadlineNanos = System.nanoTime() + timeout.toNanos();
         all = offers.stream().map(Drain::leaving).toList();
-        for (Leaving each : all) engine.accept(new HandoverInput.Drain(each.lease.asked.number(), isPatient));
+        List<Long> numbers = all.stream().map(each -> each.lease.asked.number()).toList();
+        engine.accept(new HandoverInput.Drain(numbers, isPatient ? timeout : Duration.ZERO));
     }
 
     private static Leaving leaving(Offer offer) {

@@ -28,6 +28,9 @@ final class HandoverWire {
     /** No other attempt will succeed either. */
     private static final int UNABLE = 2;
 
+    /** The request waits for its turn, and another answer follows. */
+    private static final int WAITING = 3;
+
     private static final int BUFFER_BYTES = 32 * 1024;
     private static final int MAX_REASON_CHARS = 1000;
 
@@ -75,15 +78,21 @@ final class HandoverWire {
         out.flush();
     }
 
+    void postpone() throws IOException {
+        out.write(WAITING);
+        out.flush();
+    }
+
     void refuse(String why, boolean isLasting) throws IOException {
         out.write(isLasting ? UNABLE : FAILED);
         out.writeUTF(why.substring(0, Math.min(why.length(), MAX_REASON_CHARS)));
         out.flush();
     }
 
-    /** Throws a {@link Refusal} if the target has sent one. */
-    void awaitConfirmation() throws IOException {
-        int answer = in.read();
+    /** Throws a {@link Refusal} if the target has sent one. Calls {@code postponed} whenever it asks for patience. */
+    void awaitConfirmation(Runnable postponed) throws IOException {
+        int answer;
+        while ((answer = in.read()) == WAITING) postponed.run();
         if (answer < 0) throw new EOFException("the stream has ended without an answer");
         if (answer > UNABLE) throw new ProtocolException("unknown answer " + answer);
         if (answer != CONFIRMED) throw new Refusal(in.readUTF(), answer == UNABLE);
@@ -115,8 +124,8 @@ final class HandoverWire {
 
     /** Closing it does nothing, so the application may wrap it in a resource. */
     private final class Chunks extends OutputStream {
-        /** Large arrays are split, so that the progress moves. */
-        private static final int MAX_BYTES = 1 << 20;
+        /** Large arrays are split, so that the progress moves even on a slow stream. */
+        private static final int MAX_BYTES = 64 * 1024;
 
         private final LongConsumer sent;
         volatile boolean isEnded;

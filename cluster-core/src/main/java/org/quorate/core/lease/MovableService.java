@@ -41,7 +41,10 @@ final class MovableService implements SingletonTask {
         /** Completes with whether the service was handed over. */
         CompletableFuture<Boolean> decided();
 
-        /** After the decision, completes with whether the target has started with the state; empty if it has not said. */
+        /**
+         * Completes when the attempt calls no more methods of the service, with whether the target has started with the
+         * state; empty if it has not said.
+         */
         CompletableFuture<Optional<Boolean>> started();
 
         /** The service is being closed. Must not wait. */
@@ -196,8 +199,8 @@ final class MovableService implements SingletonTask {
     }
 
     /**
-     * Ties an attempt to the instance with this token, when that has started. Returns null if there is none, and then
-     * lets none start under that lease.
+     * Ties an attempt to the instance with this token, when that has started and its former attempt has returned.
+     * Returns null if there is none, and then lets none start under that lease.
      *
      * @throws InterruptedException if the attempt ends meanwhile
      */
@@ -205,22 +208,24 @@ final class MovableService implements SingletonTask {
     Instance attach(long token, Attempt attempt) throws InterruptedException {
         long giveUpNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS);
         while (!attempt.decided().isDone()) {
-            Instance found;
+            CompletableFuture<?> ready;
             synchronized (this) {
-                found = instance;
-                if (found != null && found.token == token && !found.isClosed && found.started.isDone()) {
-                    found.attempt = attempt;
-                    return found;
-                }
+                Instance found = instance;
                 if (found == null
                         || found.token != token
                         || found.isClosed
-                        || (found.state == null && System.nanoTime() - giveUpNanos >= 0)) {
+                        || (found.state == null && !found.started.isDone() && System.nanoTime() - giveUpNanos >= 0)) {
                     abandonedToken = token;
                     return null;
                 }
+                Attempt former = found.attempt;
+                ready = former == null ? found.started : former.started();
+                if (ready.isDone()) {
+                    found.attempt = attempt;
+                    return found;
+                }
             }
-            boolean unused = OwnThread.await(CompletableFuture.anyOf(found.started, attempt.decided()), START_MILLIS);
+            boolean unused = OwnThread.await(CompletableFuture.anyOf(ready, attempt.decided()), START_MILLIS);
         }
         throw new InterruptedException();
     }

@@ -11,6 +11,7 @@ import org.quorate.Lease;
 import org.quorate.MovableTask;
 import org.quorate.NodeStream;
 import org.quorate.core.store.lease.HandoverInput;
+import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +97,7 @@ final class Receiving implements MovableService.State {
     void run() {
         context.engine().accept(new HandoverInput.Requested(id, request.service(), request.token(), request.attempt()));
         try {
-            CompletableFuture.anyOf(accepted, cancelled).join();
+            awaitTurn();
             if (!cancelled.isDone()) receive(accepted.join());
             CompletableFuture.anyOf(confirmed, cancelled).join();
             if (!cancelled.isDone()) answer(Optional.empty());
@@ -106,6 +107,22 @@ final class Receiving implements MovableService.State {
         } finally {
             if (hasTurn) accepted.join().endTurn();
         }
+    }
+
+    /** Tells the source that it waits, which is not a lack of progress. */
+    private void awaitTurn() {
+        CompletableFuture<?> answered = CompletableFuture.anyOf(accepted, cancelled);
+        try {
+            while (!OwnThread.await(answered, Sending.PROGRESS_MILLIS)) wire.postpone();
+        } catch (IOException broken) {
+            fail(String.valueOf(broken.getMessage()));
+            answered.join();
+        }
+    }
+
+    private void fail(String why) {
+        context.engine().accept(new HandoverInput.Broken(id, why));
+        cancel(why, false);
     }
 
     private void receive(MovableService service) {
@@ -123,9 +140,7 @@ final class Receiving implements MovableService.State {
             boolean isExpected = thrown instanceof IOException && thrown.getMessage() != null;
             if (!isExpected && !cancelled.isDone())
                 LOG.warn("service \"{}\" could not arrive", request.service(), thrown);
-            String why = isExpected ? String.valueOf(thrown.getMessage()) : thrown.toString();
-            context.engine().accept(new HandoverInput.Broken(id, why));
-            cancel(why, false);
+            fail(isExpected ? String.valueOf(thrown.getMessage()) : thrown.toString());
         }
     }
 

@@ -27,6 +27,9 @@ import org.slf4j.event.Level;
  * when the engine has aborted the attempt. Thread-safe.
  */
 final class Sending implements MovableService.Attempt {
+    /** How often an attempt reports that it makes progress, or waits for its turn. */
+    static final long PROGRESS_MILLIS = 1000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Sending.class);
 
     private final HandoverEffect.Depart asked;
@@ -48,6 +51,7 @@ final class Sending implements MovableService.Attempt {
     private int rounds;
     private long bytes;
     private long pausedNanos;
+    private long reportedNanos = System.nanoTime();
 
     Sending(HandoverEffect.Depart asked, MovableService service, HandoverContext context) {
         this.asked = asked;
@@ -141,7 +145,7 @@ final class Sending implements MovableService.Attempt {
     private void send() throws Exception {
         instance = service.attach(asked.token(), this);
         if (instance == null) {
-            context.engine().accept(new HandoverInput.Stateless(asked.attempt()));
+            context.engine().accept(new HandoverInput.Stateless(asked.number()));
             return;
         }
         progress("it waits for that node");
@@ -188,12 +192,20 @@ final class Sending implements MovableService.Attempt {
 
     /** Waits for the target's confirmation, and then for the engine. */
     private Step next(HandoverWire wire) throws IOException, InterruptedException {
-        wire.awaitConfirmation();
+        wire.awaitConfirmation(this::progressed);
         context.engine().accept(new HandoverInput.Confirmed(asked.attempt()));
         return steps.take().orElseThrow(InterruptedException::new);
     }
 
+    private void progressed() {
+        long now = System.nanoTime();
+        if (now - reportedNanos < TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) return;
+        reportedNanos = now;
+        context.engine().accept(new HandoverInput.Progressed(asked.attempt()));
+    }
+
     private void sent(String step, long count) {
+        progressed();
         boolean isNews = count == 0 || (bytes + count) >> 20 != bytes >> 20;
         bytes += count;
         context.counters().bytes.add(count);
@@ -203,7 +215,7 @@ final class Sending implements MovableService.Attempt {
     private void awaitStart(HandoverWire wire) {
         context.counters().completed.increment();
         try {
-            wire.awaitConfirmation();
+            wire.awaitConfirmation(() -> {});
         } catch (HandoverWire.Refusal lost) {
             started.complete(Optional.of(false));
             LOG.warn(

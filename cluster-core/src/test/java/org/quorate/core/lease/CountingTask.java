@@ -21,6 +21,9 @@ final class CountingTask implements MovableTask {
 
     final List<String> calls = new CopyOnWriteArrayList<>();
     final AtomicInteger openArrivals = new AtomicInteger();
+    /** For how many more seconds {@code copy} sends a byte each second. */
+    final AtomicInteger ballast = new AtomicInteger();
+
     volatile long token;
     volatile boolean isHealthy = true;
     private final Map<String, Action> actions = new ConcurrentHashMap<>();
@@ -98,6 +101,11 @@ final class CountingTask implements MovableTask {
             public void copy(OutputStream out) throws Exception {
                 new DataOutputStream(out).writeLong(read(false));
                 call("copy");
+                while (ballast.get() > 0) {
+                    out.write(ballast.getAndDecrement());
+                    out.flush();
+                    Thread.sleep(1000);
+                }
             }
 
             @Override

@@ -6,13 +6,16 @@ import static org.quorate.core.lease.MovingLab.until;
 
 import java.io.File;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorate.ServiceStatus.State;
+import org.quorate.SingletonOptions;
 import org.quorate.testing.TestCluster;
 
 /** Nodes stop, die or are cut off while a service moves with its state. */
@@ -109,6 +112,45 @@ class HandoverFaultsTest {
             assertThat(lab.task(1).calls).containsExactly("depart", "copy", "finish", "close", "start");
             cluster.heal();
             until(() -> lab.task(2).calls.contains("discard"));
+        }
+    }
+
+    /** Four copies take longer than an attempt may stall, so the fifth, which comes from another node, waits as long. */
+    @Test
+    @Tag("long")
+    void onlyAnAttemptWithoutProgressTimesOut() throws Exception {
+        SingletonOptions options = SingletonOptions.DEFAULT.pause(Duration.ofSeconds(20), Duration.ofSeconds(20));
+        List<MovingLab> labs = new ArrayList<>();
+        try (TestCluster cluster = MovingLab.steady(3)) {
+            for (int i = 0; i < 7; i++) labs.add(new MovingLab(cluster, options));
+            for (MovingLab each : labs.subList(4, 7)) each.moveTo(3).get();
+            List<CompletableFuture<Void>> moves = new ArrayList<>();
+            for (MovingLab slow : labs.subList(0, 4)) {
+                slow.task(1).ballast.set(35);
+                moves.add(slow.moveTo(2));
+                until(() -> slow.task(1).calls.contains("copy"));
+            }
+            moves.add(labs.get(4).moveTo(2));
+
+            MovingLab copying = labs.get(5);
+            MovingLab arriving = labs.get(6);
+            CountDownLatch copy = copying.hold(3, "copy", () -> copying.moveTo(1));
+            CountDownLatch arrive = arriving.hold(1, "arrive", () -> arriving.moveTo(1));
+            for (MovingLab hung : List.of(copying, arriving)) {
+                until(() -> hung.status(3).state() == State.RUNNING);
+                assertThat(hung.status(3).message()).contains("no progress for 30 s");
+                assertThat(hung.task(3).answers()).isTrue();
+            }
+
+            CompletableFuture<Void> again = copying.moveTo(1);
+            for (CompletableFuture<Void> each : moves) each.get();
+            assertThat(copying.task(3).calls).as("while copy hangs").endsWith("continue", "depart", "copy");
+            copy.countDown();
+            arrive.countDown();
+            again.get();
+            assertThat(copying.task(1).request()).isEqualTo(2);
+            for (MovingLab each : labs.subList(0, 5))
+                assertThat(each.task(2).request()).isEqualTo(2);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The bytes of a hand-over, which two releases have to agree on. */
@@ -106,18 +107,21 @@ class HandoverWireTest {
     @Test
     void theAnswersHaveTheRecordedBytes() throws Exception {
         HandoverWire target = reading(new byte[0]);
+        target.postpone();
         target.confirm();
         target.refuse("a", false);
         target.refuse("b", true);
-        assertThat(HEX.formatHex(sent.toByteArray())).isEqualTo("00" + "01000161" + "02000162");
+        assertThat(HEX.formatHex(sent.toByteArray())).isEqualTo("03" + "00" + "01000161" + "02000162");
 
         HandoverWire source = reading(sent.toByteArray());
-        source.awaitConfirmation();
+        AtomicInteger postponed = new AtomicInteger();
+        source.awaitConfirmation(postponed::incrementAndGet);
+        assertThat(postponed).hasValue(1);
         for (boolean isLasting : List.of(false, true))
-            assertThatThrownBy(source::awaitConfirmation)
+            assertThatThrownBy(() -> source.awaitConfirmation(() -> {}))
                     .isInstanceOfSatisfying(
                             HandoverWire.Refusal.class,
                             why -> assertThat(why.isLasting).isEqualTo(isLasting));
-        assertThatThrownBy(source::awaitConfirmation).hasMessageContaining("without an answer");
+        assertThatThrownBy(() -> source.awaitConfirmation(() -> {})).hasMessageContaining("without an answer");
     }
 }

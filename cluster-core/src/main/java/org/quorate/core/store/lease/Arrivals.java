@@ -151,7 +151,7 @@ class Arrivals {
         }
         long room = Departures.MAX_PARALLEL
                 - arrivals.values().stream()
-                        .filter(each -> each.hasReached(Phase.RECEIVING) && each.phase != Phase.GRANTED)
+                        .filter(each -> each.hasReached(Phase.RECEIVING) && !each.hasReached(Phase.DECIDED))
                         .count();
         for (Arrival each : arrivals.values()) {
             if (each.phase != Phase.QUEUED || room-- <= 0) continue;

@@ -20,6 +20,9 @@ final class Departures {
 
     private static final int MAX_ROUNDS = 10;
     private static final int MAX_DOUBLINGS = 6;
+    /** Less than a move or a drain waits by default, so that its caller learns the reason. */
+    private static final Duration MAX_STALL = Duration.ofSeconds(30);
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /** Learns of the attempts that fail. */
@@ -58,6 +61,11 @@ final class Departures {
             this.asked = asked;
             options = asked.service().orElseThrow();
         }
+
+        /** Returns how long an attempt may make no progress. */
+        Duration maxStall() {
+            return options.maxPause().compareTo(MAX_STALL) > 0 ? options.maxPause() : MAX_STALL;
+        }
     }
 
     private static final class Attempt {
@@ -68,6 +76,7 @@ final class Departures {
         Phase phase = Phase.OPENING;
         int rounds;
         long stepNanos;
+        long progressNanos;
         boolean hasEnded;
         boolean isDecisionUnderWay;
         boolean isRecorded;
@@ -83,10 +92,26 @@ final class Departures {
             return phase != Phase.DECIDED && phase != Phase.ABORTED;
         }
 
+        /** Returns when it fails, or after an abort, when its host is no longer waited for. */
         long deadlineNanos() {
-            return phase == Phase.FINISHING || phase == Phase.FINISHED
-                    ? stepNanos + source.options.maxPause().toNanos()
-                    : NEVER;
+            return switch (phase) {
+                case OPENING, COPYING, ABORTED ->
+                    progressNanos + source.maxStall().toNanos();
+                case FINISHING, FINISHED ->
+                    stepNanos + source.options.maxPause().toNanos();
+                case DECIDED -> NEVER;
+            };
+        }
+
+        String whyLate() {
+            String within = " within " + Durations.text(source.options.maxPause());
+            String stalled = "it made no progress for " + Durations.text(source.maxStall()) + "; ";
+            return switch (phase) {
+                case OPENING -> stalled + "arrive hangs there, or an earlier method of the service hangs here";
+                case COPYING -> stalled + "depart or copy hangs here, or receive there";
+                case FINISHED -> "the store was not writable" + within;
+                default -> "the rest of the state was not confirmed" + within;
+            };
         }
 
         boolean isHolder(LeaseRecords records) {
@@ -126,9 +151,15 @@ final class Departures {
         return sources.containsKey(number);
     }
 
+    void progressed(long nowNanos, long id) {
+        Attempt attempt = attempts.get(id);
+        if (attempt != null && attempt.isOpen()) attempt.progressNanos = nowNanos;
+    }
+
     void confirmed(long nowNanos, long id, Effects<LeaseEffect> out) {
         Attempt attempt = attempts.get(id);
         if (attempt == null) return;
+        progressed(nowNanos, id);
         if (attempt.phase == Phase.OPENING) proceed(nowNanos, attempt, Step.COPY, out);
         else if (attempt.phase == Phase.COPYING) copied(nowNanos, attempt, out);
         else if (attempt.phase == Phase.FINISHING) attempt.phase = Phase.FINISHED;
@@ -174,11 +205,12 @@ final class Departures {
         out.add(new HandoverEffect.Abort(attempt.id, why, isFailure));
     }
 
-    void stateless(long id, Effects<LeaseEffect> out) {
-        Attempt attempt = attempts.get(id);
-        if (attempt == null) return;
-        if (attempt.isOpen()) abort(attempt, "the service does not run", false, out);
-        if (claims.token(attempt.source.asked.number()) != 0) stop(attempt.source, out);
+    void stateless(long number, Effects<LeaseEffect> out) {
+        Source source = sources.get(number);
+        if (source == null) return;
+        Attempt attempt = source.attempt;
+        if (attempt != null && attempt.isOpen()) abort(attempt, "the service does not run", false, out);
+        if (claims.token(number) != 0) stop(source, out);
     }
 
     private static void stop(Source source, Effects<LeaseEffect> out) {
@@ -220,8 +252,8 @@ final class Departures {
         for (Attempt each : attempts.values()) {
             if (each.isOpen()) watch(nowNanos, each, mayAct, out);
             if (each.phase == Phase.DECIDED && !each.isRecorded) record(each, records, mayAct, out);
-            if (isDone(each, records)) each.source.attempt = null;
-            deadlineNanos = Math.min(deadlineNanos, each.deadlineNanos());
+            if (isDone(nowNanos, each, records)) each.source.attempt = null;
+            else deadlineNanos = Math.min(deadlineNanos, each.deadlineNanos());
         }
         attempts.values().removeIf(each -> each.source.attempt == null);
         sources.keySet().removeIf(number -> !claims.isOpen(number));
@@ -234,9 +266,9 @@ final class Departures {
                 follow(nowNanos, each, records, out);
     }
 
-    private static boolean isDone(Attempt attempt, LeaseRecords records) {
-        return attempt.hasEnded
-                && (attempt.phase == Phase.ABORTED || (attempt.phase == Phase.DECIDED && !attempt.isHolder(records)));
+    private static boolean isDone(long nowNanos, Attempt attempt, LeaseRecords records) {
+        if (attempt.phase == Phase.ABORTED) return attempt.hasEnded || nowNanos >= attempt.deadlineNanos();
+        return attempt.phase == Phase.DECIDED && attempt.hasEnded && !attempt.isHolder(records);
     }
 
     private void watch(long nowNanos, Attempt attempt, boolean mayAct, Effects<LeaseEffect> out) {
@@ -249,10 +281,7 @@ final class Departures {
             out.add(new HandoverEffect.Proceed(attempt.id, Step.HAND_OVER));
             stop(attempt.source, out);
         } else if (nowNanos >= attempt.deadlineNanos()) {
-            String late = attempt.phase == Phase.FINISHED
-                    ? "the store was not writable"
-                    : "the rest of the state was not confirmed";
-            fail(nowNanos, attempt, late + " within " + Durations.text(attempt.source.options.maxPause()), false, out);
+            fail(nowNanos, attempt, attempt.whyLate(), false, out);
         }
     }
 
@@ -284,19 +313,20 @@ final class Departures {
         } else if (source.failures > 0 && target.id() == source.failedTarget && nowNanos < source.retryNanos) {
             deadlineNanos = Math.min(deadlineNanos, source.retryNanos);
         } else if (!isMoveUnderWay && running() < MAX_PARALLEL) {
-            depart(source, target, out);
+            depart(nowNanos, source, target, out);
         }
     }
 
+    /** A decided attempt sends no more, and a service that is slow to stop or to start must not hold up the others. */
     private long running() {
-        return attempts.values().stream()
-                .filter(each -> each.phase != Phase.ABORTED && !each.hasEnded)
-                .count();
+        return attempts.values().stream().filter(Attempt::isOpen).count();
     }
 
-    private void depart(Source source, Session target, Effects<LeaseEffect> out) {
+    private void depart(long nowNanos, Source source, Session target, Effects<LeaseEffect> out) {
         long number = source.asked.number();
         Attempt attempt = new Attempt(++lastAttempt, source, claims.token(number), target.id());
+        attempt.progressNanos = nowNanos;
+        deadlineNanos = Math.min(deadlineNanos, attempt.deadlineNanos());
         source.attempt = attempt;
         attempts.put(attempt.id, attempt);
         out.add(new HandoverEffect.Depart(

@@ -41,7 +41,10 @@ final class Drains implements Departures.Failures {
     }
 
     void add(HandoverInput.Drain asked) {
-        drains.computeIfAbsent(asked.number(), number -> new Drain()).isPatient &= asked.isPatient();
+        for (long number : asked.numbers()) {
+            Drain drain = drains.computeIfAbsent(number, first -> new Drain());
+            drain.isPatient &= !asked.patience().isZero();
+        }
     }
 
     @Override

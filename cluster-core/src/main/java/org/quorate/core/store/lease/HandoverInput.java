@@ -1,5 +1,7 @@
 package org.quorate.core.store.lease;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,13 +12,19 @@ public sealed interface HandoverInput extends LeaseInput.OfHandover {
     /** The target has confirmed the last step of an attempt: its request, a copy, or the rest. */
     record Confirmed(long attempt) implements HandoverInput {}
 
+    /** An attempt has sent more of the state, or still waits for its turn. */
+    record Progressed(long attempt) implements HandoverInput {}
+
     /** An attempt cannot go on. If {@code isLasting}, no other attempt with this target will succeed. */
     record Failed(long attempt, String why, boolean isLasting) implements HandoverInput {}
 
-    /** The service does not run, and will not start under this lease any more. So it moves without a state. */
-    record Stateless(long attempt) implements HandoverInput {}
+    /** The service of this request does not run, and will not start under its lease. So it moves without a state. */
+    record Stateless(long number) implements HandoverInput {}
 
-    /** The host has finished with an attempt, and has resumed the service if it had to. */
+    /**
+     * The host has finished with an attempt, and has resumed the service if it had to. If this is overdue, the engine may
+     * begin the next attempt, which the host has to hold back.
+     */
     record Ended(long attempt) implements HandoverInput {}
 
     /** The holder with this token asks this node to take its state. The host never uses {@code arrival} again. */
@@ -41,9 +49,9 @@ public sealed interface HandoverInput extends LeaseInput.OfHandover {
     }
 
     /**
-     * Moves the service of this request away, or withdraws it if it only waits.
+     * Moves the services of these requests away, and withdraws those that only wait.
      *
-     * @param isPatient whether to wait for quorum, and for a node that can take the service
+     * @param patience how long the host waits for quorum and for a node that can take a service; zero for not at all
      */
-    record Drain(long number, boolean isPatient) implements HandoverInput {}
+    record Drain(List<Long> numbers, Duration patience) implements HandoverInput {}
 }

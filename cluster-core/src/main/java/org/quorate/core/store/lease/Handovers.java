@@ -33,8 +33,9 @@ final class Handovers {
     void step(long nowNanos, HandoverInput input, Effects<LeaseEffect> out) {
         hasNews = true;
         if (input instanceof HandoverInput.Confirmed step) departures.confirmed(nowNanos, step.attempt(), out);
+        else if (input instanceof HandoverInput.Progressed more) departures.progressed(nowNanos, more.attempt());
         else if (input instanceof HandoverInput.Failed failed) departures.failed(nowNanos, failed, out);
-        else if (input instanceof HandoverInput.Stateless none) departures.stateless(none.attempt(), out);
+        else if (input instanceof HandoverInput.Stateless none) departures.stateless(none.number(), out);
         else if (input instanceof HandoverInput.Ended ended) departures.ended(ended.attempt());
         else if (input instanceof HandoverInput.Requested asked) arrivals.requested(nowNanos, asked, out);
         else if (input instanceof HandoverInput.Received all) arrivals.received(all.arrival(), out);

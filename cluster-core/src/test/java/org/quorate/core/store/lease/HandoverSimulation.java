@@ -124,8 +124,9 @@ final class HandoverSimulation {
 
     /** One at a time: nodes that all drain would wait for each other until their deadline. */
     private void drain(App app) {
+        MovingCounters.Host host = counters.hosts.get(app.node);
         if (counters.hosts.values().stream().noneMatch(MovingCounters.Host::isDraining))
-            app.after(0, counters.hosts.get(app.node)::drain);
+            app.after(0, () -> host.drain(Duration.ofHours(1)));
     }
 
     private int anyNode() {

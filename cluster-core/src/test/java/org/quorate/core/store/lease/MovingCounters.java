@@ -3,6 +3,7 @@ package org.quorate.core.store.lease;
 import static org.quorate.core.store.lease.LeaseWorld.MILLI;
 import static org.quorate.core.store.lease.LeaseWorld.check;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.quorate.core.store.lease.LeaseWorld.Request;
  * <ul>
  *   <li>H1: no two instances of a service answer at once.
  *   <li>H2: a start with a state has the final count of the instance before it.
- *   <li>H3: at most four hand-overs leave or reach a node at a time.
+ *   <li>H3: at most four undecided hand-overs leave or reach a node at a time.
  * </ul>
  */
 final class MovingCounters {
@@ -172,11 +173,12 @@ final class MovingCounters {
         }
 
         /** Drains the node, and offers its services anew when they have left. */
-        void drain() {
+        void drain(Duration patience) {
             if (isDraining) return;
             isDraining = true;
             List<Request> drained = new ArrayList<>(offers.values());
-            for (Request each : drained) app.submit(new HandoverInput.Drain(each.asked.number(), true));
+            app.submit(new HandoverInput.Drain(
+                    drained.stream().map(each -> each.asked.number()).toList(), patience));
             offerWhenGone(drained);
         }
 
@@ -307,7 +309,7 @@ final class MovingCounters {
         }
 
         private void accept(Transfer transfer) {
-            accepted.retainAll(arriving.keySet());
+            accepted.removeIf(each -> !arriving.containsKey(each) || arriving.get(each).isDecided);
             accepted.add(transfer.arrival);
             check(accepted.size() <= Departures.MAX_PARALLEL, "H3: too many arrive");
             confirm(transfer);
@@ -334,7 +336,6 @@ final class MovingCounters {
         }
 
         private void resume(HandoverEffect.Resume resume) {
-            accepted.remove(resume.arrival());
             byToken.put(resume.token(), arriving.get(resume.arrival()));
         }
 
