@@ -193,6 +193,7 @@ public interface ClusterManager extends AutoCloseable {
      * Withdraws this node's offers, and moves each service that runs here to the node that the cluster would choose. A
      * {@link MovableTask} takes its state along; if that fails, the other nodes are tried. A service that has not moved
      * after {@code timeout} stops as after {@link SingletonService#close}. {@link ServiceAdmin#status} shows the progress.
+     * A service that no other node offers stops after half the time if a movable one runs together with it.
      *
      * <p>Completes when the services run elsewhere, or else after the timeout and their stop time. The node stays a
      * member, keeps its locks, and can make new offers. Cancelling the future does not stop the moves.

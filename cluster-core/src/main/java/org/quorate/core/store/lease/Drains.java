@@ -1,11 +1,14 @@
 package org.quorate.core.store.lease;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.quorate.engine.Effects;
 
 /** The offers that leave this node. Finds a target for each service that runs here, and withdraws the other offers. */
@@ -25,6 +28,8 @@ final class Drains implements Departures.Failures {
         boolean isPatient = true;
         boolean isWithdrawn;
         long restUntilNanos;
+        /** From when the services of its group that no other node offers are stopped, so that this one can move. */
+        long splitNanos = NEVER;
     }
 
     private final long session;
@@ -40,10 +45,12 @@ final class Drains implements Departures.Failures {
         this.claims = claims;
     }
 
-    void add(HandoverInput.Drain asked) {
+    void add(long nowNanos, HandoverInput.Drain asked) {
         for (long number : asked.numbers()) {
             Drain drain = drains.computeIfAbsent(number, first -> new Drain());
             drain.isPatient &= !asked.patience().isZero();
+            drain.splitNanos =
+                    Math.min(drain.splitNanos, nowNanos + asked.patience().toNanos() / 2);
         }
     }
 
@@ -91,7 +98,9 @@ final class Drains implements Departures.Failures {
                 return;
             Optional<Session> next = choose(held.name(), drain, records);
             if (next.isEmpty()) {
-                if (!drain.isPatient) withdraw(number, drain, out);
+                Set<Long> anchors = departures.has(number) ? anchors(held.name(), records) : Set.of();
+                if (!anchors.isEmpty() && !anchors.contains(number)) split(nowNanos, drain, anchors, out);
+                else if (!drain.isPatient) withdraw(number, drain, out);
             } else if (next.get().id() != present && nowNanos < drain.restUntilNanos) {
                 deadlineNanos = Math.min(deadlineNanos, drain.restUntilNanos);
             } else if (next.get().id() != present) {
@@ -99,6 +108,30 @@ final class Drains implements Departures.Failures {
                 departures.redirect(held.name(), next.get(), out);
             }
         });
+    }
+
+    /** Returns the requests for the services of a group that will leave the table, because only this node offers them. */
+    private Set<Long> anchors(String name, LeaseRecords records) {
+        Set<Long> anchors = new TreeSet<>();
+        for (String each : new Scheduler(records).group(name)) {
+            List<Claim.Id> offers = Stream.concat(Stream.ofNullable(records.holder(each)), records.queue(each).stream())
+                    .map(Claim::id)
+                    .toList();
+            if (offers.stream().allMatch(this::isLeaving)) offers.forEach(id -> anchors.add(id.number()));
+        }
+        return anchors;
+    }
+
+    private boolean isLeaving(Claim.Id offer) {
+        return offer.session() == session && (drains.containsKey(offer.number()) || !claims.isOpen(offer.number()));
+    }
+
+    private void split(long nowNanos, Drain held, Set<Long> anchors, Effects<LeaseEffect> out) {
+        if (nowNanos < held.splitNanos) deadlineNanos = Math.min(deadlineNanos, held.splitNanos);
+        else
+            drains.forEach((number, drain) -> {
+                if (anchors.contains(number)) withdraw(number, drain, out);
+            });
     }
 
     private Optional<Session> choose(String name, Drain drain, LeaseRecords records) {

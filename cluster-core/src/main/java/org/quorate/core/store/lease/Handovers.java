@@ -41,7 +41,7 @@ final class Handovers {
         else if (input instanceof HandoverInput.Received all) arrivals.received(all.arrival(), out);
         else if (input instanceof HandoverInput.Broken broken) arrivals.broken(broken, out);
         else if (input instanceof HandoverInput.HandedOver decision) handedOver(decision);
-        else if (input instanceof HandoverInput.Drain drain) drains.add(drain);
+        else if (input instanceof HandoverInput.Drain drain) drains.add(nowNanos, drain);
         else throw new IllegalArgumentException("unknown input " + input);
     }
 

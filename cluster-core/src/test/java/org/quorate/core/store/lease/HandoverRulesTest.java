@@ -96,4 +96,27 @@ class HandoverRulesTest {
         assertThat(source.report().runsOn("a", "n1")).isTrue();
         assertThat(all(Depart.class)).hasSize(1);
     }
+
+    /** Drains the source, which alone offers "local". Returns when "a", which belongs with that, runs elsewhere. */
+    private long drainGroup(Duration patience) {
+        MovingCounters counters = new MovingCounters(world, PlantedFault.NONE);
+        for (App app : world.apps.values()) counters.new Host(app).offer("a", DEFAULT.prefer("n1"));
+        counters.hosts.get(1).offer("local", DEFAULT.togetherWith("a"));
+        world.await(() -> world.holder("local") == 1);
+
+        counters.hosts.get(1).drain(patience);
+        long tookNanos = world.await("a start elsewhere", 60 * SECOND, () -> world.holder("a") > 1);
+        assertThat(counters.startsWithState).isEqualTo(1);
+        return tookNanos;
+    }
+
+    @Test
+    void closingStopsAServiceThatOnlyThisNodeOffersAndThenMovesItsGroup() {
+        assertThat(drainGroup(Duration.ZERO)).isLessThan(5 * SECOND);
+    }
+
+    @Test
+    void aDrainWaitsHalfItsTimeForANodeThatOffersTheWholeGroup() {
+        assertThat(drainGroup(Duration.ofSeconds(20))).isBetween(10 * SECOND, 15 * SECOND);
+    }
 }
