@@ -18,6 +18,7 @@ import org.quorate.ServiceStatus.State;
 import org.quorate.core.store.lease.HandoverEffect;
 import org.quorate.core.store.lease.HandoverEffect.Step;
 import org.quorate.core.store.lease.HandoverInput;
+import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -30,6 +31,7 @@ final class Sending implements MovableService.Attempt {
     /** How often an attempt reports that it makes progress, or waits for its turn. */
     static final long PROGRESS_MILLIS = 1000;
 
+    private static final long FIRST_RETRY_MILLIS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(Sending.class);
 
     private final HandoverEffect.Depart asked;
@@ -149,7 +151,7 @@ final class Sending implements MovableService.Attempt {
             return;
         }
         progress("it waits for that node");
-        NodeStream open = open();
+        NodeStream open = openInTurn();
         HandoverWire wire = new HandoverWire(open.input(), open.output());
         wire.send(new HandoverWire.Request(asked.service(), asked.token(), asked.attempt()));
         Step step = next(wire);
@@ -169,6 +171,20 @@ final class Sending implements MovableService.Attempt {
         open.output().close();
     }
 
+    /** Each node has only so many streams for hand-overs. */
+    private NodeStream openInTurn() throws Exception {
+        for (long millis = FIRST_RETRY_MILLIS; ; millis = Math.min(2 * millis, PROGRESS_MILLIS)) {
+            try {
+                return open();
+            } catch (ClusterException full) {
+                progress("it waits for other hand-overs to end");
+                progressed();
+                if (OwnThread.await(decided, millis)) throw full;
+            }
+        }
+    }
+
+    /** Throws a {@link ClusterException} only if one of the nodes has no stream left. */
     private NodeStream open() throws Exception {
         CompletableFuture<NodeStream> opening = context.streams().open(asked.target(), HandoverWire.NAME);
         opening.thenAccept(stream::complete);
@@ -179,6 +195,7 @@ final class Sending implements MovableService.Attempt {
             return stream.join();
         } catch (RuntimeException failed) {
             if (!(Workers.cause(failed) instanceof ClusterException known)) throw failed;
+            if (known.code() == Code.QUEUE_FULL) throw known;
             if (known.code() == Code.NOT_FOUND)
                 throw new HandoverWire.Refusal(
                         "that node takes no state: its task is not a MovableTask, its release of Quorate is older, or"

@@ -150,14 +150,13 @@ public final class StreamService implements NodeService {
         return runtime.membership().view().members().stream().filter(wanted).findFirst();
     }
 
-    /** Says why a stream could not be opened. */
-    private ClusterException explained(Throwable failure) {
+    /** Says why a stream could not be opened. An internal caller waits after {@code QUEUE_FULL}, so only the limit gives it. */
+    private ClusterException explained(String name, Throwable failure) {
         if (isClosed) return new ClusterException(Code.CLOSED, label + " has stopped");
         if (failure instanceof ClusterException clear) return clear;
+        Code lack = name.startsWith(INTERNAL) ? Code.UNREACHABLE : Code.QUEUE_FULL;
         return new ClusterException(
-                failure instanceof IOException || failure instanceof OutOfMemoryError
-                        ? Code.QUEUE_FULL
-                        : Code.INTERNAL_ERROR,
+                failure instanceof IOException || failure instanceof OutOfMemoryError ? lack : Code.INTERNAL_ERROR,
                 label + " cannot set up a stream (" + failure + "); check its limits for threads, open files and"
                         + " memory",
                 failure);
@@ -251,14 +250,14 @@ public final class StreamService implements NodeService {
                     } catch (InterruptedException | RuntimeException | Error failure) {
                         taken.free();
                         counters.failed.increment();
-                        ClusterException why = explained(failure);
+                        ClusterException why = explained(name, failure);
                         complete(() -> opened.completeExceptionally(why));
                     }
                 });
             } catch (ClusterException | OutOfMemoryError failure) {
                 if (slot != null) slot.free();
                 counters.failed.increment();
-                opened.completeExceptionally(explained(failure));
+                opened.completeExceptionally(explained(name, failure));
             }
             return result;
         }
@@ -331,7 +330,7 @@ public final class StreamService implements NodeService {
                 handlers.put(name, handler);
                 isUsed = true;
             } catch (IOException | OutOfMemoryError failed) {
-                throw explained(failed);
+                throw explained(name, failed);
             } finally {
                 closePortIfUnused();
             }
@@ -393,7 +392,7 @@ public final class StreamService implements NodeService {
     }
 
     private void refuse(Call call, Throwable failure) {
-        ClusterException why = explained(failure);
+        ClusterException why = explained(call.request().name(), failure);
         Code code = why.code() == Code.CLOSED ? Code.UNREACHABLE : why.code(); // CLOSED would mean the caller's node
         introductions.answer(call, new Refusal(code, String.valueOf(why.getMessage())));
     }

@@ -7,9 +7,14 @@ import static org.quorate.core.lease.MovingLab.until;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +24,8 @@ import org.quorate.ClusterManager;
 import org.quorate.Formation;
 import org.quorate.JoinRequest;
 import org.quorate.Link;
+import org.quorate.ServiceAdmin;
+import org.quorate.SingletonOptions;
 import org.quorate.SingletonService;
 import org.quorate.testing.TestCluster;
 import org.quorate.testkit.FreePort;
@@ -93,6 +100,39 @@ class DrainTest {
             within(CompletableFuture.runAsync(cluster.node(1)::close));
 
             assertThat(lab.task(1).calls).containsExactly("close");
+        }
+    }
+
+    /** Five sources send four states each, but a node has only 16 streams for them. */
+    @Test
+    @Tag("long")
+    void sourcesWaitForAStreamOfTheirTarget() throws Exception {
+        try (TestCluster cluster = TestCluster.start(
+                6,
+                (number, builder) -> builder.leaseTime(Duration.ofMinutes(10)).drainTime(Duration.ZERO))) {
+            CountDownLatch room = new CountDownLatch(1);
+            Map<String, CountingTask> targets = new TreeMap<>();
+            ServiceAdmin services = cluster.node(1).services();
+            for (int i = 0; i < 20; i++) {
+                String name = "counter-" + i;
+                ClusterManager source = cluster.node(2 + i % 5);
+                CountingTask running = new CountingTask();
+                SingletonOptions options = PATIENT.prefer(source.self().name());
+                targets.put(name, new CountingTask());
+                targets.get(name).on("arrive", room::await);
+                for (ClusterManager each : cluster.nodes())
+                    each.singleton(name, options, each.equals(source) ? running : targets.get(name));
+                until(() -> running.request() == 1);
+            }
+
+            List<CompletableFuture<Void>> moves = targets.keySet().stream()
+                    .map(name -> services.move(name, "node-1"))
+                    .toList();
+            until(() -> cluster.nodes().stream()
+                    .anyMatch(each -> each.status().join().counters().getOrDefault("streams.failed", 0L) > 0));
+            room.countDown();
+            for (CompletableFuture<Void> each : moves) each.get();
+            assertThat(targets.values()).allMatch(each -> each.request() == 2);
         }
     }
 
