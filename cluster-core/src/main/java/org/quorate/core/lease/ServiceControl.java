@@ -64,9 +64,12 @@ record ServiceControl(
                 .findFirst()
                 .map(ServiceStatus.Service::message)
                 .orElse("no node offers it");
+        boolean isLate = table.isUnderWay(service);
+        String advice = isLate ? "" : "if another move or its failure has cancelled this one, try again; otherwise ";
         return Optional.of(new ClusterException(
-                table.isUnderWay(service) ? Code.TIMEOUT : Code.REFUSED,
-                '"' + service + "\" has not started on " + target + " (" + now + "); see the logs of the nodes"));
+                isLate ? Code.TIMEOUT : Code.REFUSED,
+                '"' + service + "\" has not started on " + target + " (" + now + "); " + advice
+                        + "see the logs of the nodes"));
     }
 
     private static void throwIfPresent(Optional<ClusterException> failure) {

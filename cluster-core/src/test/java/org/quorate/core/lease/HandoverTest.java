@@ -197,6 +197,7 @@ class HandoverTest {
             lab.moveTo(1).get();
 
             assertRefused(move);
+            assertThatThrownBy(move::get).hasMessageContaining("has cancelled this one, try again");
             until(() -> lab.task(1).calls.contains("resume"));
             assertThat(lab.task(1).request()).isEqualTo(2);
         }
