@@ -122,6 +122,7 @@ class HandoverTest {
             assertRefused(lab.moveTo(2));
 
             assertStays(lab, token, "not confirmed within 1 s");
+            until(() -> lab.task(2).calls.contains("discard"));
             assertThat(lab.task(2).calls).endsWith("discard");
         }
     }

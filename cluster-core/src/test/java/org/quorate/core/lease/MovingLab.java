@@ -95,6 +95,8 @@ final class MovingLab implements AutoCloseable {
         end.countDown();
         tasks.forEach(CountingTask::mend);
         offers.forEach(SingletonService::close);
+        // a service that is only paused must not be left for the drain of the next test
+        for (SingletonService each : offers) until(each.whenClosed()::isDone);
         until(() -> tasks.stream().allMatch(each -> !each.answers() && each.openArrivals.get() == 0));
     }
 }

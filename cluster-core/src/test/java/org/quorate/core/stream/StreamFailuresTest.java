@@ -76,9 +76,12 @@ class StreamFailuresTest {
             CompletableFuture<Void> write = OwnThread.call("writer", () -> StreamsTest.fill(separated.output()));
 
             cluster.partition(3, 4);
-            assertThatThrownBy(read::get).hasMessageContaining("left the view");
-            assertThatThrownBy(write::get).hasMessageContaining("left the view");
-            assertThatIOException().isThrownBy(separated.input()::available);
+            // if node 3 has its view first, it closes the connection before node 1 does
+            for (CompletableFuture<?> blocked : List.of(read, write))
+                assertThatThrownBy(blocked::get)
+                        .hasMessageContaining("is broken")
+                        .hasMessageNotContaining("nothing has arrived");
+            assertThatIOException().isThrownBy(separated.input()::read);
             assertThat(failureOf(streams.open("node-3", "deaf")).code()).isEqualTo(Code.UNREACHABLE);
             assertThat(cluster.node(1).isQuorate()).isFalse();
             staying.output().write(7);
@@ -152,6 +155,8 @@ class StreamFailuresTest {
             });
             node.streams().open("node-1", "test").join().close();
             aborted.await();
+            await().until(() ->
+                    node.status().join().counters().get("streams.active") < 2); // the end that has opened it
             assertThat(node.status().join().counters()).containsEntry("streams.active", 1L);
             end.countDown();
             await().until(() -> node.status().join().counters().get("streams.active") == 0);

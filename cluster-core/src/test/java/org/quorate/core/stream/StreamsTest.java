@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,9 @@ import org.quorate.testing.TestCluster;
 /** Streams as applications use them. Node 1 serves, node 2 opens, and node 3 never uses streams. */
 @Timeout(60)
 class StreamsTest {
+    /** Those of earlier tests may still be ending. */
+    private static final Set<Thread> FORMER_THREADS = Thread.getAllStackTraces().keySet();
+
     private static TestCluster cluster;
     private final List<Registration> served = new ArrayList<>();
 
@@ -169,6 +173,7 @@ class StreamsTest {
             assertThatThrownBy(read::get).hasMessageContaining("aborted: enough");
             assertThatThrownBy(write::get).hasMessageContaining("aborted: enough");
             assertThatThrownBy(stream.output()::close).hasMessageContaining("aborted: enough");
+            assertThatThrownBy(stream.input()::available).hasMessageContaining("aborted: enough");
         } finally {
             end.countDown();
         }
@@ -209,7 +214,7 @@ class StreamsTest {
         assertThat(failure).hasMessageContaining("older release");
         assertThat(cluster.node(3).status().join().counters().keySet()).noneMatch(each -> each.startsWith("streams."));
         assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(each -> each.getName().startsWith("cluster-3-stream"));
+                .noneMatch(each -> each.getName().startsWith("cluster-3-stream") && !FORMER_THREADS.contains(each));
     }
 
     @Test
