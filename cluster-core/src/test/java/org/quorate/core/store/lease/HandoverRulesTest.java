@@ -7,6 +7,7 @@ import static org.quorate.core.store.lease.LeaseWorld.SECOND;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.quorate.SingletonOptions;
 import org.quorate.core.store.lease.HandoverEffect.Abort;
@@ -34,8 +35,13 @@ class HandoverRulesTest {
             }
         }
         world.run(SECOND);
-        for (String name : names) source.operator.apply(new LeaseCommand.Move(name, "n2"));
-        world.run(SECOND);
+        for (String name : names) move(name, "n2");
+    }
+
+    private void move(String name, String node) {
+        CompletableFuture<?> begun = source.operator.apply(new LeaseCommand.Move(name, node));
+        world.run(SECOND / 5);
+        assertThat(begun).isCompleted();
     }
 
     private <T> List<T> all(Class<T> kind) {
@@ -91,7 +97,7 @@ class HandoverRulesTest {
         move(List.of("a"), DEFAULT);
         source.submit(new HandoverInput.Failed(1, "no room", false));
         source.submit(new HandoverInput.Ended(1));
-        source.operator.apply(new LeaseCommand.Move("a", "n3"));
+        move("a", "n3");
         world.run(SECOND);
         assertThat(source.report().runsOn("a", "n1")).isTrue();
         assertThat(all(Depart.class)).hasSize(1);
