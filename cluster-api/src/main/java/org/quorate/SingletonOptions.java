@@ -163,7 +163,8 @@ public final class SingletonOptions {
     /**
      * Sets how long a {@link MovableTask} may pause when it moves. It copies its state until a round takes at most
      * {@code goal}, or for ten rounds if the last one takes at most {@code max}; otherwise it stays. It also resumes if
-     * the other node has not confirmed the rest within {@code max}. The setting of the node that it leaves counts.
+     * the other node has not confirmed the rest within {@code max}. Above 30 seconds, {@code max} is also how long
+     * a hand-over may make no progress. The setting of the node that it leaves counts.
      *
      * @throws IllegalArgumentException unless 0 &lt; goal &le; max &le; one hour
      */
