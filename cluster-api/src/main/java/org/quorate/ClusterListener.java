@@ -17,7 +17,7 @@ public interface ClusterListener {
      */
     default void onView(View view) {}
 
-    /** The quorum decision or one of its numbers changed, with a new membership or within one. */
+    /** The quorum decision, one of its numbers or the missing nodes changed, with a new membership or within one. */
     default void onQuorumChange(Quorum quorum) {}
 
     /** A link went up or down, or its {@link LinkStatus#diagnosis diagnosis} changed. */

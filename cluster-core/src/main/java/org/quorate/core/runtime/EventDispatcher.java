@@ -112,7 +112,12 @@ final class EventDispatcher implements DriverListener {
     @Override
     public void quorumChanged(QuorumState changed) {
         groups.store().quorumChanged(changed);
-        QuorumSnapshot newest = statusTracker.quorum(changed);
+        publish(changed);
+    }
+
+    /** Publishes a decision within the present view, with the present node list. */
+    private void publish(QuorumState state) {
+        QuorumSnapshot newest = statusTracker.quorum(state);
         boolean decided = membership.decide(newest, membership.newestView().orElse(null));
         readiness.quorumChanged(newest);
         parts.members.update();
@@ -129,8 +134,7 @@ final class EventDispatcher implements DriverListener {
     public void configurationApplied(ClusterConfig config) {
         statusTracker.configure(config);
         groups.store().configure(config);
-        readiness.update();
-        parts.members.update();
+        if (membership.newestView().isPresent()) publish(membership.quorum().state());
     }
 
     @Override

@@ -53,17 +53,19 @@ final class MemberDetails {
         if (statusTracker.setVersion(node, version)) update();
     }
 
-    /** Applies new votes, addresses and attributes to the members of the present view. */
+    /** Applies new votes, addresses and attributes to the members of the present view, and to the missing nodes. */
     void update() {
         Optional<ViewSnapshot> last = membership.newestView();
         if (last.isEmpty() || membership.isStopped()) return;
         ViewSnapshot next = statusTracker.view(membership.quorum().state());
-        membership.update(new ViewSnapshot(
-                next.id(),
-                next.members(),
-                next.joined(),
-                next.left(),
-                last.get().quorum()));
+        membership.decide(
+                next.quorum(),
+                new ViewSnapshot(
+                        next.id(),
+                        next.members(),
+                        next.joined(),
+                        next.left(),
+                        last.get().quorum()));
     }
 
     void count(Map<String, Long> counters) {

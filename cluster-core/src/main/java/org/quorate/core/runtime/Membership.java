@@ -131,11 +131,6 @@ public final class Membership {
 
     // on the event loop
 
-    /** Replaces the view by one of the same ring with newer details of its members. */
-    void update(ViewSnapshot next) {
-        view = next;
-    }
-
     /**
      * Applies a decision and the view that it is for, unless the node has stopped. Returns whether the decision differs
      * from the previous one.

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
+import org.quorate.Member;
+import org.quorate.Quorum;
 import org.quorate.testkit.FreePort;
 
 /** Nodes on loopback whose corosync.conf, in the form that Proxmox VE writes, is kept current by the application. */
@@ -106,6 +110,31 @@ class FollowConfigTest {
             write(2, 4, 1, 2, 3);
             one.admin().reload().join();
             await().atMost(PATIENCE).until(() -> two.quorum().expectedVotes() == 3);
+        }
+    }
+
+    @Test
+    void theQuorumAndItsListenersFollowTheNodeList() throws IOException {
+        write(1, 3, 1, 2, 3, 4);
+        write(2, 3, 1, 2, 3, 4);
+        try (ClusterManager one = node(1).start()) {
+            AtomicReference<Quorum> told = new AtomicReference<>();
+            one.onQuorumChange(told::set);
+            ClusterManager two = node(2).start();
+            try (two) {
+                awaitMembers(one, 2);
+            }
+            awaitMembers(one, 1);
+
+            write(1, 4, 1, 3, 5, 6); // the numbers stay as they are
+            one.admin().reloadHere().join();
+            for (Quorum each : List.of(one.quorum(), told.get())) {
+                assertThat(each.missing()).extracting(Member::name).containsExactly("hp3", "hp5", "hp6");
+                assertThat(each.state().votes())
+                        .extracting(votes -> votes.node().value())
+                        .containsExactly(1, 3, 5, 6);
+                assertThat(each.explanation().text()).contains("hp5").doesNotContain("hp2", "hp4");
+            }
         }
     }
 

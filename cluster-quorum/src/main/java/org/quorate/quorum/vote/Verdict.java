@@ -50,8 +50,11 @@ final class Verdict {
     private static List<NodeVotes> votes(Ballot ballot, List<NodeConfig> listed) {
         Map<NodeId, NodeVotes> byId = new TreeMap<>();
         for (NodeConfig node : listed) byId.put(node.id(), new NodeVotes(node.id(), node.votes(), 0, NodeState.DEAD));
-        for (Voter voter : ballot.all())
+        for (Voter voter : ballot.all()) {
+            boolean wasRemoved = !voter.present() && !listed.isEmpty() && !byId.containsKey(voter.id);
+            if (wasRemoved) continue;
             byId.put(voter.id, new NodeVotes(voter.id, voter.votes, voter.expected, voter.state, deviceFlags(voter)));
+        }
         return List.copyOf(byId.values());
     }
 
@@ -89,16 +92,14 @@ final class Verdict {
         List<String> names = new ArrayList<>();
         for (NodeVotes node : votes(ballot, listed)) {
             if (node.state() == NodeState.MEMBER || node.votes() == 0) continue;
-            String name = name(node.node(), listed);
-            if (!name.isEmpty()) names.add(name + " (" + votesWord(node.votes()) + ")");
+            names.add(name(node.node(), listed) + " (" + votesWord(node.votes()) + ")");
         }
         return names.isEmpty() ? "" : "; missing " + String.join(", ", names);
     }
 
-    /** Returns the name of a node; empty if it was removed from the node list and is no longer expected. */
     private static String name(NodeId id, List<NodeConfig> listed) {
         for (NodeConfig node : listed) if (node.id().equals(id)) return node.displayName();
-        return listed.isEmpty() ? "node " + id : "";
+        return "node " + id;
     }
 
     private static String votesWord(int votes) {

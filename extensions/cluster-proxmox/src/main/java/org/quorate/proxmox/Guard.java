@@ -3,7 +3,7 @@ package org.quorate.proxmox;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import org.quorate.ClusterManager;
 import org.quorate.proxmox.pmxcfs.Input;
 
 /**
@@ -16,15 +16,14 @@ final class Guard implements Runnable {
     /** Counting checks, not time, keeps a pause of the whole process from looking like a listener that hangs. */
     private static final int MAX_LATE_CHECKS = 5;
 
-    private final Supplier<CompletableFuture<?>> probes;
+    private final ClusterManager node;
     private final List<GroupDriver<?>> drivers;
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     private long busyNanos;
     private int lateChecks;
 
-    /** Each of the {@code probes} completes in a callback of the node. */
-    Guard(Supplier<CompletableFuture<?>> probes, List<GroupDriver<?>> drivers) {
-        this.probes = probes;
+    Guard(ClusterManager node, List<GroupDriver<?>> drivers) {
+        this.node = node;
         this.drivers = drivers;
     }
 
@@ -39,7 +38,7 @@ final class Guard implements Runnable {
         } else if (!isCatchingUp && lateChecks < MAX_LATE_CHECKS && ++lateChecks == MAX_LATE_CHECKS) {
             report(true);
         }
-        if (probe.isDone()) probe = probes.get();
+        if (probe.isDone()) probe = node.status(); // completes in a callback
     }
 
     private void report(boolean isStalled) {

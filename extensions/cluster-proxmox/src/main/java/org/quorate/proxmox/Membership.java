@@ -12,14 +12,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
-import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
 import org.quorate.GroupMember;
 import org.quorate.Member;
-import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.View;
@@ -47,7 +44,6 @@ final class Membership implements ClusterListener {
     private final Changes changes;
     private final Locks locks;
     private volatile boolean hasLowerNode;
-    private volatile @Nullable ClusterConfig inUse;
     private boolean wantsStatistics; // guarded by files
 
     /** Joins nothing before {@link #start}. */
@@ -68,14 +64,9 @@ final class Membership implements ClusterListener {
     void start() {
         files.connect(replica);
         files.accept(new Input.Wanted(true, ""));
-        Future<?> unused = threads.every(Guard.PERIOD, new Guard(this::readNodeList, List.of(files, statistics)));
+        Future<?> unused = threads.every(Guard.PERIOD, new Guard(node, List.of(files, statistics)));
         unused = threads.every(Locks.RENEWAL, locks::renew);
         node.addListener(this);
-    }
-
-    /** No event announces a reload that leaves the quorum as it is. */
-    private CompletableFuture<?> readNodeList() {
-        return node.status().thenAccept(status -> inUse = status.config());
     }
 
     /** Returns the files for the application. */
@@ -124,10 +115,10 @@ final class Membership implements ClusterListener {
     List<NodeInfo> nodes() {
         List<GroupMember> online = files.read(FilesEngine::members);
         SortedMap<NodeId, String> listed = new TreeMap<>();
-        ClusterConfig list = inUse;
-        if (list == null) for (Member each : node.quorum().missing()) listed.put(each.id(), each.name());
-        else for (NodeConfig each : list.nodes()) listed.put(each.id(), each.displayName());
-        for (Member each : node.view().members()) listed.put(each.id(), each.name());
+        // A node can leave or join between these reads.
+        for (List<Member> some : List.of(
+                node.view().members(), node.quorum().missing(), node.view().members()))
+            for (Member each : some) listed.put(each.id(), each.name());
         return listed.entrySet().stream()
                 .map(each -> new NodeInfo(
                         each.getValue(),
