@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
@@ -45,6 +47,8 @@ final class Membership implements ClusterListener {
     private final Locks locks;
     private volatile boolean hasLowerNode;
     private boolean wantsStatistics; // guarded by files
+    private @Nullable Inode resources; // guarded by files
+    private boolean hasServices; // guarded by files
 
     /** Joins nothing before {@link #start}. */
     Membership(ClusterManager node, ConfigFile configFile, Options options) {
@@ -102,10 +106,12 @@ final class Membership implements ClusterListener {
     private void decideOnStatistics() {
         if (!options.hasStatistics) return;
         boolean isFollowing = files.read(FilesEngine::isFollowing);
-        Inode resources = files.read(FilesEngine::tree).find(HA_RESOURCES);
-        boolean isSafe = isFollowing
-                && (resources == null
-                        || ISO_8859_1.decode(resources.content()).toString().isBlank());
+        Inode found = files.read(FilesEngine::tree).find(HA_RESOURCES);
+        if (!Objects.equals(found, resources)) // a change makes a new inode
+        hasServices = found != null
+                && !ISO_8859_1.decode(found.content()).toString().isBlank();
+        resources = found;
+        boolean isSafe = isFollowing && !hasServices;
         String why =
                 isFollowing ? HA_RESOURCES + " has services, which must not move here" : "it does not follow the files";
         if (isSafe != wantsStatistics) statistics.accept(new Input.Wanted(isSafe, why));
