@@ -297,8 +297,13 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         UnknownNodes.Verdict verdict =
                 unknownNodes.consider(nowNanos, join, ring.ringId().sequence(), isOutside, out);
         if (verdict == UnknownNodes.Verdict.GO_ON) return false;
-        sendAnyway(new RingInput.Decline(join.procs()), out);
+        if (isOutside) sendAnyway(new RingInput.Decline(join.procs()), out);
+        else stepRing(new RingInput.GiveUpUnlisted());
+        if (verdict == UnknownNodes.Verdict.GIVE_UP_UNKNOWN) return false;
         if (verdict == UnknownNodes.Verdict.STOP) {
+            // The unknown node waits for this one until its consensus timeout. The members need not wait with it.
+            if (!isOutside) stepRing(new RingInput.Received(join));
+            performRingEffects(out);
             if (!isAlone) sendAnyway(new RingInput.Leave(), out);
             stopped = true;
             out.add(new NodeEffect.GaveWay(unknownNodes.suspect()));

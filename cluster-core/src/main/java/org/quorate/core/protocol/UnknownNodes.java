@@ -17,8 +17,9 @@ import org.quorate.engine.Effects;
  *
  * <p>Every node reports an unknown node once. A node that {@linkplain #giveWay gives way} also stops if fresh joins
  * still name it after {@link #PATIENCE_NANOS}. Until then, a member of the others' ring stays, because it may get the
- * new list through that ring. A node outside cannot get in, since the others ignore its failed list (totem.md 2.6), so it
- * stands aside: it only asks them not to wait for it. Confined to the event loop.
+ * new list through that ring. It gives up the unknown node at once, so that each search takes only a moment. A node
+ * outside cannot get in, since the others ignore its failed list (totem.md 2.6), so it stands aside: it only asks them
+ * not to wait for it. Confined to the event loop.
  */
 final class UnknownNodes {
     /** How long a node waits for a reload that lists the unknown node. */
@@ -34,6 +35,8 @@ final class UnknownNodes {
     enum Verdict {
         /** It handles the join. */
         GO_ON,
+        /** It handles the join, and gives up the unknown nodes without waiting for them. */
+        GIVE_UP_UNKNOWN,
         /** It lets the others give it up, and is {@linkplain #isAside aside} from now on. */
         STAND_ASIDE,
         /** It lets the others give it up, and stops. */
@@ -125,7 +128,7 @@ final class UnknownNodes {
             if (nowNanos - sinceNanos >= PATIENCE_NANOS && Long.compareUnsigned(join.ringSeq(), firstSequence) > 0)
                 return Verdict.STOP;
         }
-        if (!isOutside) return Verdict.GO_ON;
+        if (!isOutside) return Verdict.GIVE_UP_UNKNOWN;
         long end = sinceNanos + PATIENCE_NANOS;
         asideUntilNanos = end > nowNanos ? end : nowNanos + PATIENCE_NANOS;
         if (unknown.contains(suspect)) lastNanos = asideUntilNanos; // no join is heard until then

@@ -101,14 +101,30 @@ class UnknownNodesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void aMemberStopsAfter20SecondsAndTheOthersFormTheirRing(int missing) {
+    void aMemberKeepsItsRingWorkingFor20SecondsAndThenStops(int missing) {
         Node outdated = runsMeanwhile(missing, true);
-        long begin = lab.nowNanos();
-        lab.run("node 4 stops", 35_000, () -> outdated.stopped != null);
-        assertThat((lab.nowNanos() - begin) / MILLI).isGreaterThanOrEqualTo(20_000);
+        int lost = millisWithoutRing(20_000);
+        assertThat(outdated.stopped).isNull();
+        assertThat(lab.node(2).view.quorum().isQuorate()).isTrue();
+        lost += millisWithoutRing(7000);
         assertThat(outdated.stopped).startsWith("CONFIG_VERSION_MISMATCH");
         assertThat(warnings(outdated)).hasSize(1);
-        lab.run("the new node has given it up too, after one consensus timeout", 6000, lab::together);
+        assertThat(lab.together())
+                .as("the new node has given it up, after one consensus timeout")
+                .isTrue();
+        assertThat(lost).isLessThan(500);
+    }
+
+    @Test
+    void oneStrayJoinStopsNoMemberAndHardlyDisturbsTheRing() {
+        for (int id = 1; id <= 2; id++) lab.start(id, without(3));
+        Node member = follower(without(3));
+        awaitTogether();
+        naming(member, member.view.ringId().sequence());
+        assertThat(millisWithoutRing(30_000)).isLessThan(200);
+        assertThat(lab.together()).isTrue();
+        assertThat(warnings(member)).hasSize(1);
+        assertThat(member.stopped).isNull();
     }
 
     @Test

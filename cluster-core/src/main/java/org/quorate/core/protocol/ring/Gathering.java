@@ -51,6 +51,8 @@ final class Gathering {
         state.discardTokens = true;
         state.earlyRepeats.disable();
         forming.startOver();
+        if (state.givesUpUnlisted)
+            for (int node : state.candidates.alive()) if (!state.isListed(node)) state.candidates.fail(node);
         state.candidates.startConsensus();
         state.phase = RingPhase.GATHER;
         RingDeadlines deadlines = state.deadlines;

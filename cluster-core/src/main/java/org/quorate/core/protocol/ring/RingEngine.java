@@ -176,6 +176,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             if (eased) tokenPassing.wantToken(out);
         } else if (input instanceof RingInput.Decline decline) {
             gathering.decline(decline.candidates(), out);
+        } else if (input instanceof RingInput.GiveUpUnlisted) {
+            state.givesUpUnlisted = true;
         } else if (input instanceof RingInput.Leave) {
             leave(out);
         } else {

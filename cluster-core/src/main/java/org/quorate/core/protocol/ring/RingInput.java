@@ -64,6 +64,9 @@ public sealed interface RingInput {
     /** Makes these nodes, which look for a ring, give up this node at once. Changes nothing here. */
     record Decline(List<Integer> candidates) implements RingInput {}
 
+    /** Until the next {@link Reconfigured}, each search gives up the nodes that are not listed, without waiting for them. */
+    record GiveUpUnlisted() implements RingInput {}
+
     /** Announces to the others that this node leaves. This is the last input. */
     record Leave() implements RingInput {}
 }

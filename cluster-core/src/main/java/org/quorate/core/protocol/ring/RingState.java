@@ -58,6 +58,9 @@ final class RingState {
     /** All nodes of the node list. */
     private List<Integer> listed = List.of();
 
+    /** See {@link RingInput.GiveUpUnlisted}. */
+    boolean givesUpUnlisted;
+
     /** The node that gets the token from this one. */
     int next;
 
@@ -100,6 +103,11 @@ final class RingState {
 
     void list(List<NodeId> nodes) {
         listed = nodes.stream().map(NodeId::value).toList();
+        givesUpUnlisted = false;
+    }
+
+    boolean isListed(int node) {
+        return listed.contains(node);
     }
 
     /** Returns whether all listed nodes are members, so that there is no other ring to merge with. */

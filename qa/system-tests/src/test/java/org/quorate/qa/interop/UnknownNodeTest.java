@@ -119,6 +119,10 @@ class UnknownNodeTest {
         assertEnds(outdated, "stopped");
         assertWarnedOnce(outdated);
         cluster.awaitQuorate(1, LIMIT, 1, 2, 3);
+        assertThat(cluster.counter(1, "stats.srp.consensus_timeouts")
+                        + cluster.counter(1, "stats.srp.commit_token_lost"))
+                .as("the members waited at most once")
+                .isLessThanOrEqualTo(1);
     }
 
     @Test
