@@ -46,6 +46,7 @@ final class Membership implements ClusterListener {
     private final Changes changes;
     private final Locks locks;
     private volatile boolean hasLowerNode;
+    private volatile boolean isQuorate;
     private boolean wantsStatistics; // guarded by files
     private @Nullable Inode resources; // guarded by files
     private boolean hasServices; // guarded by files
@@ -87,12 +88,17 @@ final class Membership implements ClusterListener {
     public void onView(View view) {
         hasLowerNode = view.members().stream()
                 .anyMatch(each -> each.id().compareTo(node.self().id()) < 0);
-        onQuorumChange(view.quorum());
+        reportRing(); // the quorum of a view with new attributes may be outdated
     }
 
     @Override
     public void onQuorumChange(Quorum quorum) {
-        Input ring = new Input.Ring(quorum.isQuorate(), hasLowerNode);
+        isQuorate = quorum.isQuorate();
+        reportRing();
+    }
+
+    private void reportRing() {
+        Input ring = new Input.Ring(isQuorate, hasLowerNode);
         files.accept(ring);
         statistics.accept(ring);
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.ClusterManager;
 import org.quorate.Group;
 import org.quorate.NodeId;
 import org.quorate.StoreChange;
@@ -305,6 +306,19 @@ class ProxmoxFilesTest {
 
         assertThat(changes.take().differences().get(0).after()).isEmpty();
         assertThat(daemon.tree().version()).isEqualTo(1);
+    }
+
+    /** New attributes of a member repeat the view, which has the first decision of its membership. */
+    @Test
+    void aRepeatedViewDoesNotBringALostQuorumBack() {
+        ClusterManager stopped;
+        try (TestCluster other = TestCluster.start(1)) {
+            stopped = other.node(1);
+        }
+        start();
+        member.onQuorumChange(stopped.quorum());
+        member.onView(cluster.node(2).view());
+        assertThat(files.status().message()).contains("no quorum");
     }
 
     @Test
