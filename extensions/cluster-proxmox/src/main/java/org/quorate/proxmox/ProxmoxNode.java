@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -91,6 +93,8 @@ public final class ProxmoxNode implements AutoCloseable {
 
     /** Collects the settings of a node. Not thread-safe. */
     public static final class Builder {
+        private static final int ABANDON_SECONDS = 10;
+
         private @Nullable Path dataDir;
         private @Nullable Path conf;
         private @Nullable Path key;
@@ -340,10 +344,21 @@ public final class ProxmoxNode implements AutoCloseable {
             try {
                 return start.get();
             } catch (InterruptedException hurry) {
-                if (!start.cancel(false)) start.thenAccept(ClusterManager::close);
+                abandon(start);
                 throw hurry;
             } catch (ExecutionException failed) {
                 throw failed.getCause() instanceof RuntimeException why ? why : new IllegalStateException(failed);
+            }
+        }
+
+        /** Lets the start end first: the caller may delete the directory next, or start in it again. */
+        private static void abandon(CompletableFuture<ClusterManager> start) throws InterruptedException {
+            try {
+                start.get(ABANDON_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException none) {
+                // It has failed, or it waits for an address and has written nothing.
+            } finally {
+                if (!start.cancel(false)) start.thenAccept(ClusterManager::close);
             }
         }
     }

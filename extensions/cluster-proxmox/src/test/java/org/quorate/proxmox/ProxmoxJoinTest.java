@@ -276,8 +276,8 @@ class ProxmoxJoinTest {
         ClusterException failure = failure(builder, Code.CLOSED);
         assertThat(Thread.interrupted()).isTrue();
         assertThat(failure).hasMessageContainingAll("interrupted", AS_IT_WAS);
-        assertThat(pve.names()).containsExactly("hp1");
-        assertThat(temp.resolve("jvm/proxmox")).doesNotExist();
+        assertNothingIsLeft();
+        joining().start().close(); // no node of the first attempt has the directory or the port
     }
 
     @Test
