@@ -13,7 +13,9 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.interop.Sandbox;
 import org.quorate.qa.Project;
+import org.quorate.qa.TestJvm;
 
 /** The command {@code quorate} with the classes of this JVM, as there is no jar before the tests have run. */
 public final class TestLauncher {
@@ -21,14 +23,8 @@ public final class TestLauncher {
 
     /** Writes the command to a new file. */
     public static Path write(Path file) throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toAbsolutePath().toString())
-                .collect(Collectors.joining(File.pathSeparator));
-        return writeScript(
-                file,
-                "exec '" + java + "' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '" + classPath + "' "
-                        + Main.class.getName() + " \"$@\"");
+        String words = TestJvm.command(Main.class).stream().map(Sandbox::quote).collect(Collectors.joining(" "));
+        return writeScript(file, "exec " + words + " \"$@\"");
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.List;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.cli.TestLauncher;
+import org.quorate.qa.TestJvm;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The command {@code quorate agent} in a process of its own. */
@@ -40,14 +41,9 @@ record AgentProcess(String name, String address, Path dataDir, Path log, Process
     static AgentProcess withServices(Path directory, String name) throws IOException {
         Path dataDir = directory.resolve(name);
         Path log = directory.resolve(name + ".log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ServiceAgent.class.getName(),
-                        dataDir.toString())
+        List<String> command = TestJvm.command(ServiceAgent.class);
+        command.add(dataDir.toString());
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
+import org.quorate.qa.TestJvm;
 import org.quorate.testkit.LoopbackAddress;
 
 /** A data directory and the agent that runs on it, of one build after another. */
@@ -43,18 +44,9 @@ final class Agent implements AutoCloseable {
 
     void start(String classPath) throws IOException {
         build = classPath;
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        process = new ProcessBuilder(
-                        java,
-                        "-Xmx96m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        classPath,
-                        "org.quorate.examples.cli.Main",
-                        "--data-dir",
-                        dataDir.toString(),
-                        "agent")
+        List<String> command = TestJvm.command(classPath, "org.quorate.examples.cli.Main", "-Xmx96m");
+        command.addAll(List.of("--data-dir", dataDir.toString(), "agent"));
+        process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

@@ -15,7 +15,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.cli.Main;
+import org.quorate.qa.TestJvm;
 import org.quorate.testkit.LoopbackAddress;
 import picocli.CommandLine;
 
@@ -102,14 +102,8 @@ final class Tour implements AutoCloseable {
     }
 
     private void startAgent(String node, String arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "agent"));
+        List<String> command = TestJvm.quorate();
+        command.add("agent");
         command.addAll(List.of(arguments.split(" ")));
         agents.put(
                 node,

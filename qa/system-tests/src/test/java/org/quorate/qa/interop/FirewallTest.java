@@ -26,6 +26,7 @@ import org.quorate.interop.CommandResult;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.HostProcess;
 import org.quorate.interop.RequiresCorosync;
+import org.quorate.qa.TestJvm;
 
 /**
  * The example {@link Firewall}, on hosts in network namespaces. Nothing listens on the probed ports: a host refuses the
@@ -156,9 +157,7 @@ class FirewallTest {
     private String[] command(int host, String... arguments) {
         List<String> words = new ArrayList<>(List.of("env", "-C", "" + cluster.hostFolder(host)));
         words.add("PATH=" + System.getenv("PATH") + ":/usr/sbin:/sbin");
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-cp"));
-        words.addAll(List.of(System.getProperty("java.class.path"), Firewall.class.getName()));
+        words.addAll(TestJvm.command(Firewall.class, "-Xmx128m"));
         words.addAll(List.of(arguments));
         return words.toArray(String[]::new);
     }

@@ -1,6 +1,5 @@
 package org.quorate.qa.interop;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.agent.json.JsonFormatException;
 import org.quorate.agent.json.JsonObject;
@@ -20,19 +18,12 @@ import org.quorate.interop.CommandResult;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.HostProcess;
 import org.quorate.interop.QuorumToolStatus;
+import org.quorate.qa.TestJvm;
 
 /** A node of this project: {@code quorate agent}, in a JVM of its own on one host of a {@link CorosyncCluster}. */
 public final class JvmNode {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
-    /** The options of the launcher script: a short start counts more than peak speed. */
-    private static final List<String> JVM = List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-Xss512k",
-            "-Xmx256m",
-            "-ea",
-            "-cp");
+    private static final String[] OPTIONS = {"-Xss512k", "-Xmx256m", "-ea"};
 
     private final CorosyncCluster cluster;
     private final int host;
@@ -68,7 +59,7 @@ public final class JvmNode {
 
     /** Runs the command line on a host. */
     static CommandResult commandLine(CorosyncCluster cluster, int host, String... arguments) {
-        List<String> command = command(classPath(), Main.class.getName());
+        List<String> command = TestJvm.quorate(OPTIONS);
         command.addAll(List.of(arguments));
         return cluster.in(host, command.toArray(String[]::new));
     }
@@ -98,7 +89,7 @@ public final class JvmNode {
 
     private HostProcess spawn() {
         boolean agent = main == Main.class;
-        List<String> command = command(agent ? classPath() : System.getProperty("java.class.path"), main.getName());
+        List<String> command = agent ? TestJvm.quorate(OPTIONS) : TestJvm.command(main, OPTIONS);
         String conf = cluster.configFile(host).toString();
         command.addAll(
                 ofDirectory
@@ -129,7 +120,7 @@ public final class JvmNode {
 
     /** Starts the command line on the agent's host, with its data folder; its output goes to {@code log}. */
     HostProcess startCli(Path log, String... arguments) {
-        List<String> words = command(classPath(), Main.class.getName());
+        List<String> words = TestJvm.quorate(OPTIONS);
         words.addAll(List.of("--data-dir", dataDir.toString()));
         words.addAll(List.of(arguments));
         return cluster.spawn(host, log, words.toArray(String[]::new));
@@ -212,22 +203,8 @@ public final class JvmNode {
 
     /** Starts a node that is not an agent but a program of these tests, on a host that has no other node. */
     static HostProcess program(CorosyncCluster cluster, int host, Path log, Class<?> main, String... arguments) {
-        List<String> command = command(System.getProperty("java.class.path"), main.getName());
+        List<String> command = TestJvm.command(main, OPTIONS);
         command.addAll(List.of(arguments));
         return cluster.spawn(host, log, command.toArray(String[]::new));
-    }
-
-    private static List<String> command(String classPath, String main) {
-        List<String> command = new ArrayList<>(JVM);
-        command.add(classPath);
-        command.add(main);
-        return command;
-    }
-
-    /** The class path of this JVM without what only tests need, so that nothing works by their help. */
-    private static String classPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.contains("test-classes") && !entry.endsWith("-tests.jar"))
-                .collect(Collectors.joining(File.pathSeparator));
     }
 }

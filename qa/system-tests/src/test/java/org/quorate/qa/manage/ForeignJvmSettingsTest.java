@@ -9,10 +9,12 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.qa.TestJvm;
 
 /** Creates a cluster, joins it, writes and gets an arbiter's vote, in a JVM whose application has its own settings. */
 class ForeignJvmSettingsTest {
@@ -35,24 +37,19 @@ class ForeignJvmSettingsTest {
             proxy.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .configureBlocking(false);
             Path log = top.resolve("log");
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-Duser.language=" + language,
-                            "-Duser.country=" + country,
-                            "-Dfile.encoding=ISO-8859-9",
-                            "-DsocksProxyHost="
-                                    + InetAddress.getLoopbackAddress().getHostAddress(),
-                            "-DsocksProxyPort=" + proxy.socket().getLocalPort(),
-                            "-DsocksNonProxyHosts=", // loopback is exempt otherwise
-                            "-Dcom.sun.net.ssl.checkRevocation=true",
-                            "-Djdk.tls.client.protocols=TLSv1.2",
-                            "-Djavax.net.ssl.trustStore=" + top.resolve("missing"),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            getClass().getName(),
-                            top.toString())
+            List<String> command = TestJvm.command(
+                    getClass(),
+                    "-Duser.language=" + language,
+                    "-Duser.country=" + country,
+                    "-Dfile.encoding=ISO-8859-9",
+                    "-DsocksProxyHost=" + InetAddress.getLoopbackAddress().getHostAddress(),
+                    "-DsocksProxyPort=" + proxy.socket().getLocalPort(),
+                    "-DsocksNonProxyHosts=", // loopback is exempt otherwise
+                    "-Dcom.sun.net.ssl.checkRevocation=true",
+                    "-Djdk.tls.client.protocols=TLSv1.2",
+                    "-Djavax.net.ssl.trustStore=" + top.resolve("missing"));
+            command.add(top.toString());
+            Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();

@@ -20,19 +20,16 @@ import org.quorate.interop.Await;
 /** A JVM that takes lines and prints lines. Closing it kills it. */
 public final class Program implements AutoCloseable {
     static final Duration LONG = Duration.ofMinutes(2);
-    static final String CLASS_PATH = System.getProperty("java.class.path");
+    static final String HEAP = "-Xmx96m";
 
     private final Process process;
     private final PrintStream input;
     private final Queue<String> output = new ConcurrentLinkedQueue<>();
     private final Thread reader;
 
-    /** Starts {@code main} in {@code directory}. The listener gets each line of both outputs. */
-    Program(Path directory, String classPath, Class<?> main, List<String> arguments, Consumer<String> listener)
-            throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(
-                java, "-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath, main.getName()));
+    /** Starts a JVM in {@code directory}. The listener gets each line of both outputs. */
+    Program(Path directory, List<String> jvm, List<String> arguments, Consumer<String> listener) throws IOException {
+        List<String> command = new ArrayList<>(jvm);
         command.addAll(arguments);
         process = new ProcessBuilder(command)
                 .directory(directory.toFile())

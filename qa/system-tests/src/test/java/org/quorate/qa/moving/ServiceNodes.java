@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.quorate.interop.Await;
+import org.quorate.qa.TestJvm;
 import org.quorate.testkit.LoopbackAddress;
 
 /** A cluster of {@link ServiceNode} processes. */
@@ -27,7 +28,7 @@ public final class ServiceNodes implements AutoCloseable {
 
     /** Starts a node of this build, and waits until its replica votes. */
     public Program add(String name) throws IOException {
-        return start(name, Program.CLASS_PATH);
+        return start(name, TestJvm.command(ServiceNode.class, Program.HEAP));
     }
 
     /** Same, for the library on {@code classPath}. */
@@ -37,14 +38,16 @@ public final class ServiceNodes implements AutoCloseable {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        return start(name, classPath + File.pathSeparator + tests);
+        return start(
+                name,
+                TestJvm.command(classPath + File.pathSeparator + tests, ServiceNode.class.getName(), Program.HEAP));
     }
 
-    private Program start(String name, String classPath) throws IOException {
+    private Program start(String name, List<String> jvm) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(name, LoopbackAddress.random()));
         if (!nodes.isEmpty())
             arguments.addAll(List.of(nodes.get(0).ask("invite").split(" ")));
-        Program node = new Program(directory, classPath, ServiceNode.class, arguments, line -> {});
+        Program node = new Program(directory, jvm, arguments, line -> {});
         nodes.add(node);
         Await.until(
                 Program.LONG,

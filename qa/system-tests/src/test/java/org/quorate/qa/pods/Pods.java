@@ -2,7 +2,6 @@ package org.quorate.qa.pods;
 
 import static org.quorate.interop.Sandbox.quote;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +22,7 @@ import org.quorate.interop.CommandResult;
 import org.quorate.interop.HostProcess;
 import org.quorate.interop.Sandbox;
 import org.quorate.qa.Project;
+import org.quorate.qa.TestJvm;
 
 /**
  * Hosts that behave like the pods of Kubernetes. Each has its own network, host name and volume, a record in a private
@@ -122,18 +122,8 @@ public final class Pods implements AutoCloseable {
 
     /** Returns the command that runs {@code main} with the classes of this JVM and the options of an agent. */
     public static List<String> java(Class<?> main, List<String> arguments) {
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toAbsolutePath().toString())
-                .collect(Collectors.joining(File.pathSeparator));
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Project.EXAMPLES.resolve("jvm.options").toAbsolutePath(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx128m",
-                "-Djava.io.tmpdir=/run/tmp",
-                "-cp",
-                classPath,
-                main.getName()));
+        List<String> command = TestJvm.command(
+                main, "@" + Project.EXAMPLES.resolve("jvm.options"), "-Xmx128m", "-Djava.io.tmpdir=/run/tmp");
         command.addAll(arguments);
         return command;
     }
