@@ -4,25 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.sim.ClusterSimulation.Options;
+import org.quorate.testkit.Seeds;
 
-/**
- * What the replicated store needs of the ring, on whole nodes under faults of all kinds. {@code -Dsim.seeds=N} sets the
- * number of seeds, {@code -Dsim.first=S} the first of them.
- */
+/** What the replicated store needs of the ring, on whole nodes under faults of all kinds. See {@link Seeds}. */
 @Tag("slow")
 class ReplicaGroupSimulationTest {
-    private static final int SEEDS = 100;
+    @Test
+    void viewsMessagesAndBarriersAgree() {
+        simulate(30);
+    }
 
     @Test
-    void viewsMessagesAndBarriersAgreeUnderFaultsOfAllKinds() {
-        long first = Long.getLong("sim.first", 1);
-        int seeds = Integer.getInteger("sim.seeds", SEEDS);
-        System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
-        List<ReplicaGroupChecker> checkers = new ArrayList<>();
-        for (long seed = first; seed < first + seeds; seed++)
+    @Tag("long")
+    void viewsMessagesAndBarriersAgreeInManyHistories() {
+        simulate(1000);
+    }
+
+    private static void simulate(int byDefault) {
+        AtomicLong received = new AtomicLong();
+        AtomicLong barriers = new AtomicLong();
+        int seeds = Seeds.run(byDefault, seed -> {
+            List<ReplicaGroupChecker> checkers = new ArrayList<>();
             new ClusterSimulation(seed, Options.ALL)
                     .with((simulation, configs) -> {
                         ReplicaGroupChecker checker = new ReplicaGroupChecker(simulation);
@@ -30,12 +36,13 @@ class ReplicaGroupSimulationTest {
                         return checker;
                     })
                     .run();
-        long received =
-                checkers.stream().mapToLong(ReplicaGroupChecker::received).sum();
-        long barriers =
-                checkers.stream().mapToLong(ReplicaGroupChecker::barriers).sum();
+            for (ReplicaGroupChecker checker : checkers) {
+                received.addAndGet(checker.received());
+                barriers.addAndGet(checker.barriers());
+            }
+        });
         System.out.println(received + " messages, " + barriers + " barriers");
-        assertThat(received).isGreaterThan(100L * seeds);
-        assertThat(barriers).isGreaterThan(100L * seeds);
+        assertThat(received).hasValueGreaterThan(100L * seeds);
+        assertThat(barriers).hasValueGreaterThan(100L * seeds);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,33 +14,31 @@ import org.quorate.core.sim.ClusterSimulation;
 import org.quorate.core.sim.ClusterSimulation.Options;
 import org.quorate.core.store.SimulatedStores.Sabotage;
 import org.quorate.sim.SimulationFailure;
+import org.quorate.testkit.Seeds;
 
-/**
- * The store on whole nodes keeps its promises under faults of all kinds. {@code -Dsim.seeds=N} sets the number of
- * seeds, {@code -Dsim.first=S} the first of them.
- */
+/** The store on whole nodes keeps its promises under faults of all kinds. See {@link Seeds}. */
 @Tag("slow")
 class StoreSimulationTest {
-    private static final int SEEDS = 20;
+    private static final int SEEDS = 8;
 
     @Test
-    void keepsItsPromisesUnderFaultsOfAllKinds() {
-        long first = Long.getLong("sim.first", 1);
-        int seeds = Integer.getInteger("sim.seeds", SEEDS);
-        System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
-        List<SimulationFailure> failures = new ArrayList<>();
-        int direct = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                if (run(seed, Sabotage.NONE).hadDirectCommits()) direct++;
-            } catch (SimulationFailure failure) {
-                failures.add(failure);
-                System.out.println("seed " + seed + ": " + failure.why());
-            }
-        }
-        if (!failures.isEmpty()) throw failures.get(0);
+    void keepsItsPromises() {
+        simulate(SEEDS);
+    }
+
+    @Test
+    @Tag("long")
+    void keepsItsPromisesInManyHistories() {
+        simulate(200);
+    }
+
+    private static void simulate(int byDefault) {
+        AtomicLong direct = new AtomicLong();
+        int seeds = Seeds.run(byDefault, seed -> {
+            if (run(seed, Sabotage.NONE).hadDirectCommits()) direct.incrementAndGet();
+        });
         System.out.println(direct + " seeds with direct commits");
-        if (seeds >= SEEDS) assertThat(direct).as("seeds with direct commits").isGreaterThan(seeds / 2);
+        if (seeds >= SEEDS) assertThat(direct).as("seeds with direct commits").hasValueGreaterThan(seeds / 2);
     }
 
     @Test

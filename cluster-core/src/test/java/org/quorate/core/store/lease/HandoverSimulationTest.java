@@ -3,43 +3,39 @@ package org.quorate.core.store.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.sim.SimulationFailure;
+import org.quorate.testkit.Seeds;
 
-/**
- * Services move with their state under faults of all kinds. {@code -Dsim.seeds=N} sets the number of seeds, {@code
- * -Dsim.first=S} the first of them.
- */
+/** Services move with their state under faults of all kinds. See {@link Seeds}. */
 class HandoverSimulationTest {
     @Test
     void keepsItsPromises() {
-        long first = Long.getLong("sim.first", 1);
-        int seeds = Integer.getInteger("sim.seeds", 40);
-        System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
-        List<Long> failed = new ArrayList<>();
-        long kept = 0;
-        long lost = 0;
-        long stayed = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                MovingCounters counters = new HandoverSimulation(seed, PlantedFault.NONE).run();
-                kept += counters.startsWithState;
-                lost += counters.startsWithoutState;
-                stayed += counters.failedAttempts;
-            } catch (SimulationFailure failure) {
-                if (seeds == 1) throw failure;
-                System.out.println("seed " + seed + ": " + failure.why());
-                failed.add(seed);
-            }
-        }
+        simulate(40);
+    }
+
+    @Test
+    @Tag("long")
+    void keepsItsPromisesInManyHistories() {
+        simulate(10_000);
+    }
+
+    private static void simulate(int byDefault) {
+        AtomicLong kept = new AtomicLong();
+        AtomicLong lost = new AtomicLong();
+        AtomicLong stayed = new AtomicLong();
+        int seeds = Seeds.run(byDefault, seed -> {
+            MovingCounters counters = new HandoverSimulation(seed, PlantedFault.NONE).run();
+            kept.addAndGet(counters.startsWithState);
+            lost.addAndGet(counters.startsWithoutState);
+            stayed.addAndGet(counters.failedAttempts);
+        });
         System.out.println(kept + " starts with the state, " + lost + " without, " + stayed + " failed attempts");
-        assertThat(failed).isEmpty();
-        if (seeds >= 20) assertThat(kept).as("starts with the state").isGreaterThan(seeds);
+        if (seeds >= 20) assertThat(kept).as("starts with the state").hasValueGreaterThan(seeds);
     }
 
     @ParameterizedTest

@@ -3,44 +3,40 @@ package org.quorate.core.store.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.sim.SimulationFailure;
+import org.quorate.testkit.Seeds;
 
-/**
- * Leases keep their promises under faults of all kinds. {@code -Dsim.seeds=N} sets the number of seeds, {@code
- * -Dsim.first=S} the first of them.
- */
+/** Leases keep their promises under faults of all kinds. See {@link Seeds}. */
 class LeaseSimulationTest {
     @Test
     void keepsItsPromises() {
-        long first = Long.getLong("sim.first", 1);
-        int seeds = Integer.getInteger("sim.seeds", 100);
-        System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
-        List<Long> failed = new ArrayList<>();
-        long grants = 0;
-        long expired = 0;
-        int direct = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                LeaseWorld world = new LeaseSimulation(seed, PlantedFault.NONE).run();
-                grants += world.grants.size();
-                expired += world.expired;
-                if (world.stores.hadDirectCommits()) direct++;
-            } catch (SimulationFailure failure) {
-                if (seeds == 1) throw failure;
-                System.out.println("seed " + seed + ": " + failure.why());
-                failed.add(seed);
-            }
-        }
+        simulate(50);
+    }
+
+    @Test
+    @Tag("long")
+    void keepsItsPromisesInManyHistories() {
+        simulate(20_000);
+    }
+
+    private static void simulate(int byDefault) {
+        AtomicLong grants = new AtomicLong();
+        AtomicLong expired = new AtomicLong();
+        AtomicLong direct = new AtomicLong();
+        int seeds = Seeds.run(byDefault, seed -> {
+            LeaseWorld world = new LeaseSimulation(seed, PlantedFault.NONE).run();
+            grants.addAndGet(world.grants.size());
+            expired.addAndGet(world.expired);
+            if (world.stores.hadDirectCommits()) direct.incrementAndGet();
+        });
         System.out.println(
                 grants + " grants, " + expired + " expired leases, " + direct + " seeds with direct commits");
-        assertThat(failed).isEmpty();
-        if (seeds >= 20) assertThat(direct).as("seeds with direct commits").isGreaterThan(seeds / 2);
+        if (seeds >= 20) assertThat(direct).as("seeds with direct commits").hasValueGreaterThan(seeds / 2);
     }
 
     @Test

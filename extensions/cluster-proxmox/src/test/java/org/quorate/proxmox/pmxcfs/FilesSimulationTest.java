@@ -3,44 +3,43 @@ package org.quorate.proxmox.pmxcfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.proxmox.pmxcfs.FilesSimulation.Fault;
 import org.quorate.sim.SimulationFailure;
+import org.quorate.testkit.Seeds;
 
-/**
- * The engine does no harm beside a model of the daemon. {@code -Dsim.seeds=N} sets the number of seeds, {@code -Dsim.first=S}
- * the first of them.
- */
+/** The engine does no harm beside a model of the daemon. See {@link Seeds}. */
 class FilesSimulationTest {
     @Test
     void keepsItsPromises() {
-        long first = Long.getLong("sim.first", 1);
-        int seeds = Integer.getInteger("sim.seeds", 300);
-        System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
-        List<Long> failed = new ArrayList<>();
-        long synchronisations = 0;
-        long changes = 0;
-        long wrong = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                FilesSimulation run = new FilesSimulation(seed, Fault.NONE).run();
-                synchronisations += run.synchronisations;
-                changes += run.changes;
-                wrong += run.wrongOperations;
-            } catch (SimulationFailure failure) {
-                if (seeds == 1) throw failure;
-                System.out.println("seed " + seed + ": " + failure.why());
-                failed.add(seed);
-            }
-        }
+        simulate(150);
+    }
+
+    @Test
+    @Tag("long")
+    void keepsItsPromisesInManyHistories() {
+        simulate(10_000);
+    }
+
+    private static void simulate(int byDefault) {
+        AtomicLong synchronisations = new AtomicLong();
+        AtomicLong changes = new AtomicLong();
+        AtomicLong wrong = new AtomicLong();
+        int seeds = Seeds.run(byDefault, seed -> {
+            FilesSimulation run = new FilesSimulation(seed, Fault.NONE).run();
+            synchronisations.addAndGet(run.synchronisations);
+            changes.addAndGet(run.changes);
+            wrong.addAndGet(run.wrongOperations);
+        });
         System.out.println(
                 synchronisations + " synchronisations, " + changes + " changes, " + wrong + " wrong operations");
-        assertThat(failed).isEmpty();
-        if (seeds >= 20) assertThat(List.of(synchronisations, changes, wrong)).allMatch(count -> count > seeds / 2);
+        if (seeds >= 20)
+            assertThat(List.of(synchronisations, changes, wrong)).allMatch(count -> count.get() > seeds / 2);
     }
 
     @ParameterizedTest
