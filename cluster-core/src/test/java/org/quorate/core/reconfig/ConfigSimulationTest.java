@@ -31,7 +31,6 @@ import org.quorate.core.reconfig.SimulatedConfigs.Sabotage;
 @Timeout(3600)
 @Tag("slow")
 class ConfigSimulationTest {
-    private static final int SEEDS = 8;
     private static final List<String> NAMES = List.of("apple", "pear", "plum");
 
     @TempDir(factory = MemoryFolders.class)
@@ -80,8 +79,18 @@ class ConfigSimulationTest {
 
     @Test
     void allNodesEndWithTheSameConfigurationAndNobodyIsToldTheWrongOutcome() throws Throwable {
+        simulate(3);
+    }
+
+    @Test
+    @Tag("long")
+    void theSameHoldsInManyHistories() throws Throwable {
+        simulate(50);
+    }
+
+    private void simulate(int byDefault) throws Throwable {
         long first = Long.getLong("config.first", 1);
-        int seeds = Integer.getInteger("config.seeds", SEEDS);
+        int seeds = Integer.getInteger("config.seeds", byDefault);
         System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
         int made = 0;
         int refused = 0;

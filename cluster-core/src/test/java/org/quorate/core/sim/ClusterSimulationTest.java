@@ -25,7 +25,7 @@ import org.quorate.sim.SimulationFailure;
  */
 @Tag("slow")
 class ClusterSimulationTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 100;
     private static final int MANY_SEEDS = 2000;
 
     @Test

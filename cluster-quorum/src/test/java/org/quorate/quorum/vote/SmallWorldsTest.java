@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
@@ -92,7 +93,7 @@ class SmallWorldsTest {
     private long transitions;
 
     @ParameterizedTest
-    @CsvSource({"1, 4, false", "2, 3, false", "3, 1, true", "4, 1, true"})
+    @CsvSource({"1, 4, false", "2, 3, false", "3, 1, true"})
     void atMostOnePartitionIsQuorateAndItsMembersAgree(int count, int length, boolean fromWhole) {
         List<Settings> all = settings(count);
         List<int[]> arrangements = arrangements(count);
@@ -119,10 +120,11 @@ class SmallWorldsTest {
         atMostOnePartitionIsQuorateAndItsMembersAgree(3, 2, false);
     }
 
-    @Test
+    @ParameterizedTest
     @Tag("long")
-    void theSameHoldsForFiveNodes() {
-        atMostOnePartitionIsQuorateAndItsMembersAgree(5, 1, true);
+    @ValueSource(ints = {4, 5})
+    void theSameHoldsForMoreNodes(int count) {
+        atMostOnePartitionIsQuorateAndItsMembersAgree(count, 1, true);
     }
 
     private void explore(Settings settings, List<int[]> arrangements, int length, boolean fromWhole) {

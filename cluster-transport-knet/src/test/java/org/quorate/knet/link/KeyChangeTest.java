@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -85,11 +84,17 @@ class KeyChangeTest {
     /** The nodes can take each step in any order, if all finish it before the next step. */
     @TestFactory
     Stream<DynamicTest> noMessageIsLostInAnyOrderOfSteps() {
-        return IntStream.rangeClosed(2, 3)
-                .boxed()
-                .flatMap(nodes -> CHANGES.stream()
-                        .map(change -> DynamicTest.dynamicTest(
-                                nodes + " nodes: " + change.name(), () -> allOrders(nodes, change))));
+        return allOrders(2);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> norAmongThreeNodes() {
+        return allOrders(3);
+    }
+
+    private static Stream<DynamicTest> allOrders(int nodes) {
+        return CHANGES.stream().map(change -> DynamicTest.dynamicTest(change.name(), () -> allOrders(nodes, change)));
     }
 
     private static void allOrders(int count, Change change) {

@@ -110,6 +110,7 @@ class MainTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void aRehearsalStartsANodeAndEndsItByItself() {
         assertThat(run("rehearse")).isZero();
         assertThat(out.toString()).isEmpty();

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** The simulation finds each planted fault. Prints after how many seeds. */
-@Tag("slow")
+@Tag("long")
 class PlantedFaultTest {
     private static final String RARE = "EARLY_REPORT|ONE_VOTER_AT_A_TIME|DIRECT_BEFORE_SWITCH|ACK_OF_OLD_EPOCH"
             + "|SEQUENCER_READS_ALONE|READ_OF_FORMER_VOTERS";
@@ -23,7 +23,6 @@ class PlantedFaultTest {
 
     @ParameterizedTest
     @EnumSource(mode = Mode.MATCH_ALL, names = RARE)
-    @Tag("long")
     void findsRareFault(PlantedFault fault) {
         find(fault, 100_000);
     }

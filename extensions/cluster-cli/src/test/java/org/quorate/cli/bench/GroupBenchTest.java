@@ -19,6 +19,7 @@ class GroupBenchTest {
     private final StringWriter errors = new StringWriter();
 
     @Test
+    @Tag("long")
     void oneAtATimeTellsPercentiles() {
         JsonObject sender = run(plan(2, 1, 64, true)).objects("nodes").get(0);
         assertThat(sender.fraction("p50Micros").orElse(0)).isPositive();

@@ -13,7 +13,6 @@ import org.quorate.agent.json.JsonObject;
 import org.quorate.cli.bench.Load.Mode;
 
 /** The benchmark measures; what it measures in so short a time says nothing. */
-@Tag("slow")
 class KnetBenchTest {
     @Test
     void aLoadSurvivesTheCommandLine() {
@@ -24,6 +23,7 @@ class KnetBenchTest {
     }
 
     @Test
+    @Tag("long")
     void everyCellHasMessagesTimesAndProcessorTime() {
         KnetBench.Plan plan = new KnetBench.Plan(1, Duration.ofMillis(100), Duration.ofMillis(200), List.of(64));
         JsonObject result = KnetBench.run(plan, new PrintWriter(new StringWriter()));

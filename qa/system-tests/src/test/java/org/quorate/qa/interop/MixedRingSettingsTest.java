@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.interop.ClusterLayout;
 import org.quorate.interop.HostProcess;
 import org.quorate.interop.QuorumToolStatus;
@@ -36,12 +36,15 @@ class MixedRingSettingsTest {
                     .withQuorum("allow_downscale: 1")
                     .withTotem("token: 1000", "token_retransmits_before_loss_const: 10"));
 
-    static Stream<String> settings() {
-        return SETTINGS.keySet().stream().sorted();
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"last_man_standing, three active links", "allow_downscale, eight links, short token"})
+    void theSameHoldsForTheOtherSettings(String settings) {
+        daemonsAndTheJvmNodeUnderstandEachOther(settings);
     }
 
     @ParameterizedTest
-    @MethodSource("settings")
+    @ValueSource(strings = {"wait_for_all, one link, small frames", "auto_tie_breaker, round robin links"})
     void daemonsAndTheJvmNodeUnderstandEachOther(String settings) {
         Path program = CpgTraffic.compile();
         ClusterLayout layout =

@@ -51,7 +51,7 @@ class QuorumOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"last_man_standing", "auto_tie_breaker, list", "expected_votes_tracking"})
+    @ValueSource(strings = "last_man_standing")
     void allMembersSayTheSameAfterEachStep(String option) {
         String[] lines = Objects.requireNonNull(OPTIONS.get(option), option).toArray(String[]::new);
         ClusterLayout layout = ClusterLayout.of(4).withTotem(TOTEM).withQuorum(lines);
@@ -84,7 +84,14 @@ class QuorumOptionsTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(
-            strings = {"none", "wait_for_all", "auto_tie_breaker, lowest", "auto_tie_breaker, highest", "expected_votes"
+            strings = {
+                "none",
+                "wait_for_all",
+                "auto_tie_breaker, lowest",
+                "auto_tie_breaker, highest",
+                "auto_tie_breaker, list",
+                "expected_votes_tracking",
+                "expected_votes"
             })
     void theSameHoldsForTheOtherOptions(String option) {
         allMembersSayTheSameAfterEachStep(option);
@@ -100,9 +107,18 @@ class QuorumOptionsTest {
     }
 
     /** A node that comes back expects what its file says while the others expect less: agents as well as daemons. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void underAllowDownscaleAgentsExpectWhatDaemonsExpect(boolean withAgents) {
+    @Test
+    void underAllowDownscaleAgentsExpectWhatDaemonsExpect() {
+        scaleDown(true);
+    }
+
+    @Test
+    @Tag("long")
+    void daemonsAmongThemselvesExpectTheSame() {
+        scaleDown(false);
+    }
+
+    private static void scaleDown(boolean withAgents) {
         ClusterLayout layout = ClusterLayout.of(4).withTotem(TOTEM).withQuorum("allow_downscale: 1");
         try (MixedRing ring = withAgents ? MixedRing.start(layout, 1, 4) : MixedRing.start(layout)) {
             awaitExpected(ring, Map.of(1, 4, 2, 4, 3, 4, 4, 4));

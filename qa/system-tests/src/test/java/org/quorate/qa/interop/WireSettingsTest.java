@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.interop.Await;
@@ -47,17 +48,21 @@ class WireSettingsTest {
                         0,
                         1382,
                         "link_mode: rr"),
-                setting("aes128 and md5", layout("aes128", "md5"), "lz4hc", 0, 1413),
-                setting("aes192 and sha384", layout("aes192", "sha384"), "lzma", 1, 1381),
-                setting("aes256 and sha512 of nss", layout("aes256", "sha512"), "lz4", 0, 1365, "crypto_model: nss"),
-                setting("aes256 and sha256 of openssl", layout("aes256", "sha256"), "zlib", 0, 1397),
-                setting("long frames", layout("aes256", "sha256").withMtu(9000), "bzip2", 9, 8885),
                 setting(
                         "IPv6, eight links",
                         layout("aes256", "sha256").withIpv6().withLinks(8),
                         "lzo2",
                         0,
                         1365));
+    }
+
+    static Stream<Setting> otherSettings() {
+        return Stream.of(
+                setting("aes128 and md5", layout("aes128", "md5"), "lz4hc", 0, 1413),
+                setting("aes192 and sha384", layout("aes192", "sha384"), "lzma", 1, 1381),
+                setting("aes256 and sha512 of nss", layout("aes256", "sha512"), "lz4", 0, 1365, "crypto_model: nss"),
+                setting("aes256 and sha256 of openssl", layout("aes256", "sha256"), "zlib", 0, 1397),
+                setting("long frames", layout("aes256", "sha256").withMtu(9000), "bzip2", 9, 8885));
     }
 
     private static ClusterLayout layout(String cipher, String hash) {
@@ -123,6 +128,13 @@ class WireSettingsTest {
             assertThat(number(said, "drop.bad-compression")).isZero();
             assertThat(number(said, "drop.compression-unavailable")).isZero();
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("otherSettings")
+    void theSameHoldsForTheOtherSettings(Setting setting) {
+        aDaemonAndAJvmNodeUnderstandEachOther(setting);
     }
 
     /** Of the modes that use more than one link at a time; counted by the daemon, which knows data from heartbeats. */

@@ -30,7 +30,7 @@ import org.quorate.qa.TestJvm;
 import org.quorate.testkit.LoopbackAddress;
 
 /** Three processes of the example {@code moving} are restarted one after the other while a client sends requests. */
-@Tag("slow")
+@Tag("long")
 @EnabledOnOs(OS.LINUX)
 class RollingRestartTest {
     private static final String NEXT = "Arguments of the next instance: NAME ADDRESS";
