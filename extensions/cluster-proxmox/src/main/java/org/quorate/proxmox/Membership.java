@@ -113,9 +113,10 @@ final class Membership implements ClusterListener {
         if (!options.hasStatistics) return;
         boolean isFollowing = files.read(FilesEngine::isFollowing);
         Inode found = files.read(FilesEngine::tree).find(HA_RESOURCES);
-        if (!Objects.equals(found, resources)) // a change makes a new inode
-        hasServices = found != null
-                && !ISO_8859_1.decode(found.content()).toString().isBlank();
+        // A change makes a new inode.
+        if (!Objects.equals(found, resources))
+            hasServices = found != null
+                    && !ISO_8859_1.decode(found.content()).toString().isBlank();
         resources = found;
         boolean isSafe = isFollowing && !hasServices;
         String why =
