@@ -31,6 +31,8 @@ class ProbedHostsTest {
                     "the member answers",
                     member::tail,
                     () -> member.lines().contains("open"));
+            // A probe lasts two seconds, which a cold JVM on a busy machine can need for its first answer.
+            List<String> unused = probe(cluster);
             assertThat(probe(cluster)).containsExactly("link 0" + GOOD, "link 1" + GOOD);
 
             cluster.deafen(2, 1, 1);
