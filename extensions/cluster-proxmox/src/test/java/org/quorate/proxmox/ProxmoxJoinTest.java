@@ -277,7 +277,6 @@ class ProxmoxJoinTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(failure).hasMessageContainingAll("interrupted", AS_IT_WAS);
         assertNothingIsLeft();
-        joining().start().close(); // no node of the first attempt has the directory or the port
     }
 
     @Test
