@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.core.sim.ClusterSimulation.Options;
@@ -50,6 +51,7 @@ class CheckerIsCheckedTest {
         "FOLLOW_FORMER_RINGS, recordings are sent again",
         "COUNT_A_VOTE_TWICE, no member knows of both"
     })
+    @Tag("long")
     void aBrokenPromiseIsNoticed(Sabotage sabotage, String complaint) {
         Set<String> others = new TreeSet<>();
         for (long seed = 1; seed <= TRIES; seed++) {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -55,6 +56,7 @@ class ArchiveIT {
     }
 
     @Test
+    @Tag("long")
     void anAgentRunsFromTheClassArchiveInTheUsersCache() throws Exception {
         shell("QUORATE_CLASS_ARCHIVE=wait ./quorate create c --data-dir data --node-name n --link0 127.0.0.1,port="
                 + FreePort.udp());
