@@ -76,8 +76,8 @@
     <!-- JUnit tags left out of this run; "long" tests (soaks, many seeds) are asked for with -Dtests.exclude= -->
     <tests.exclude>long</tests.exclude>
     <tests.argLine/>
-    <!-- test classes that run at once; many of them wait for timeouts -->
-    <tests.forks>5</tests.forks>
+    <!-- test classes of a module that run at once; many of them wait for timeouts, but each JVM has to warm up -->
+    <tests.forks>3</tests.forks>
     <lint.args>-Xlint:all,-processing,-serial</lint.args>
     <!-- one compiler argument; the launcher's first build, which is for users, replaces it by one that does nothing -->
     <checks.arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</checks.arg>

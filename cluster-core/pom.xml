@@ -11,6 +11,11 @@
   <name>Quorate: core</name>
   <description>The ClusterManager: Totem ring, packing, synchronisation, services, configuration.</description>
 
+  <properties>
+    <!-- no other module is built meanwhile -->
+    <tests.forks>4</tests.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.quorate</groupId>

@@ -19,7 +19,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <tests.forks>3</tests.forks>
+    <tests.forks>2</tests.forks>
   </properties>
 
   <dependencyManagement>
