@@ -15,8 +15,13 @@ public final class Seeds {
      * @throws AssertionError with the seeds that have failed, and the first failure as its cause
      */
     public static int run(int byDefault, LongConsumer simulation) {
-        long first = Long.getLong("sim.first", 1);
         int seeds = Integer.getInteger("sim.seeds", byDefault);
+        run(Long.getLong("sim.first", 1), seeds, simulation);
+        return seeds;
+    }
+
+    /** Runs these seeds in the same way, whatever the properties say. */
+    public static void run(long first, int seeds, LongConsumer simulation) {
         System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
         List<Long> failed = new ArrayList<>();
         SimulationFailure cause = null;
@@ -32,6 +37,5 @@ public final class Seeds {
         if (cause != null)
             throw new AssertionError(
                     "these seeds have failed: " + failed + "; repeat one with -Dsim.first=S -Dsim.seeds=1", cause);
-        return seeds;
     }
 }

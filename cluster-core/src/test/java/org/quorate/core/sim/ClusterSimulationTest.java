@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.core.sim.ClusterSimulation.Options;
 import org.quorate.core.sim.ClusterSimulation.Result;
 import org.quorate.sim.FaultPlan;
-import org.quorate.sim.SimulationFailure;
+import org.quorate.testkit.Seeds;
 
 /**
  * Whole clusters keep their promises whatever goes wrong, and come together when it is over. {@code -Dsim.seeds=N} sets the number of
@@ -31,14 +30,14 @@ class ClusterSimulationTest {
     @Test
     void keepsItsPromisesUnderFaultsOfAllKinds() {
         Long one = Long.getLong("sim.seed");
-        if (one != null) runAll(one, 1);
-        else runAll(Long.getLong("sim.first", 1), Integer.getInteger("sim.seeds", SEEDS));
+        if (one != null) Seeds.run(one, 1, ClusterSimulationTest::simulate);
+        else Seeds.run(SEEDS, ClusterSimulationTest::simulate);
     }
 
     @Test
     @Tag("long")
     void keepsItsPromisesWithManyMoreSeeds() {
-        runAll(SEEDS + 1, MANY_SEEDS - SEEDS);
+        Seeds.run(SEEDS + 1, MANY_SEEDS - SEEDS, ClusterSimulationTest::simulate);
     }
 
     /** In these runs they once formed and left rings of one without end, or stayed apart in halves. */
@@ -154,25 +153,8 @@ class ClusterSimulationTest {
         return Options.ALL.withNodes(Integer.getInteger("sim.nodes", 0), 0);
     }
 
-    private static void runAll(long first, int seeds) {
-        System.out.println("simulating seeds " + first + " to " + (first + seeds - 1));
-        List<SimulationFailure> failures = new ArrayList<>();
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                run(seed, options());
-            } catch (SimulationFailure e) {
-                failures.add(e);
-                System.out.println("seed " + seed + ": " + e.why());
-            }
-        }
-        if (failures.isEmpty()) return;
-        throw new AssertionError(
-                failures.size() + " of " + seeds + " seeds failed: "
-                        + failures.stream().map(SimulationFailure::seed).toList()
-                        + "; again with: mvn -pl cluster-core -am test -Dtest=ClusterSimulationTest"
-                        + " -Dsurefire.failIfNoSpecifiedTests=false -Dtests.argLine=-Dsim.seed="
-                        + failures.get(0).seed(),
-                failures.get(0));
+    private static void simulate(long seed) {
+        run(seed, options());
     }
 
     private static Result run(long seed, Options options) {
