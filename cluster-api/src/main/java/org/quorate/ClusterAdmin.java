@@ -60,7 +60,7 @@ public interface ClusterAdmin {
      *
      * <p>A node that offers a {@link MovableTask} first drains as in {@link ClusterManager#close}, which adds to the
      * timeout. Unless forced, it does so only after the members have agreed. If the removal still fails, the node stays a
-     * member without offers, and the message says so.
+     * member but offers no services, as the exception explains.
      */
     CompletableFuture<ChangeReport> leave();
 

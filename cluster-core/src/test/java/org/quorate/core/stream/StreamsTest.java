@@ -34,7 +34,7 @@ import org.quorate.testing.TestCluster;
 /** Streams as applications use them. Node 1 serves, node 2 opens, and node 3 never uses streams. */
 @Timeout(60)
 class StreamsTest {
-    /** Those of earlier tests may still be ending. */
+    /** Threads of earlier tests, which may not have exited yet. */
     private static final Set<Thread> FORMER_THREADS = Thread.getAllStackTraces().keySet();
 
     private static TestCluster cluster;

@@ -91,7 +91,7 @@ class HandoverRulesTest {
         assertThat(all(Abort.class)).isEmpty();
     }
 
-    /** The table has no conditional move. What matters is that the second move ends, so that its caller is told. */
+    /** The table has no conditional move. The second move must still end, so that its caller gets an answer. */
     @Test
     void aSecondMoveThatCrossesTheWithdrawalOfTheFirstEndsWithIt() {
         move(List.of("a"), DEFAULT);
