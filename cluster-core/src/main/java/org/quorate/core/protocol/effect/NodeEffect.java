@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
+import org.quorate.Exclusion;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
@@ -313,6 +314,23 @@ public sealed interface NodeEffect {
         }
     }
 
+    /**
+     * Reports who is now kept out of the majority's ring, and why.
+     *
+     * @param exclusions complete and ascending by node; includes this node if it is left out or waits, but no node that
+     *     has left or whose process has exited
+     */
+    record ExclusionsChanged(List<Exclusion> exclusions) implements NodeEffect {
+        public ExclusionsChanged {
+            exclusions = List.copyOf(exclusions);
+        }
+
+        @Override
+        public void applyTo(Host host) {
+            host.exclusionsChanged(exclusions);
+        }
+    }
+
     /** Receives the effects that are only of concern to the parts of the node above its host. */
     interface Receiver {
         void orderEnded();
@@ -383,6 +401,8 @@ public sealed interface NodeEffect {
         }
 
         default void pmxcfsSeen() {}
+
+        default void exclusionsChanged(List<Exclusion> exclusions) {}
 
         void stop(ClusterException.Code reason, String why);
     }
