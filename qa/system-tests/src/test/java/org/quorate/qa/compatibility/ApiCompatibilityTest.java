@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -36,13 +37,24 @@ class ApiCompatibilityTest {
     private static final Path RELEASED = Path.of("src/test/resources/compatibility/api.txt");
 
     private static final Set<String> EXPORTED = Set.of(
-            "org.quorate", "org.quorate.spi", "org.quorate.engine", "org.quorate.micrometer", "org.quorate.proxmox");
+            "org.quorate",
+            "org.quorate.spi",
+            "org.quorate.engine",
+            "org.quorate.micrometer",
+            "org.quorate.proxmox",
+            "org.quorate.spring",
+            "org.quorate.spring.integration",
+            "org.quorate.spring.shedlock");
+
+    /** The starter's libraries are not on the class path. */
+    private static final String ABSENT_LIBRARIES = "(org\\.springframework|net\\.javacrumbs)\\..*";
 
     private static final List<String> FURTHER_CLASSES = List.of(
             "org.quorate.testing.TestCluster",
             "org.quorate.spi.contract.LinkTransportContract",
             "org.quorate.spi.contract.QuorumProviderContract",
             "org.quorate.spi.contract.TransportKeysContract",
+            "org.quorate.agent.Agent",
             "org.quorate.agent.EmbeddedAgent",
             "org.quorate.console.Console",
             "org.quorate.console.Role",
@@ -52,7 +64,7 @@ class ApiCompatibilityTest {
     private static final String SAMPLE = """
             class p.Listener abstract interface public extends=java.lang.Object
               method names abstract public type=()Ljava/util/List; generic=()Ljava/util/List<Ljava/lang/String;>;
-            class p.Point final public extends=java.lang.Record components=x
+            class p.Point final public extends=java.lang.Record implements=org.springframework.Bean components=x
               field ORIGIN final public static type=Lp/Point;
               method <init> public type=(I)V
               method x public type=()I
@@ -79,6 +91,7 @@ class ApiCompatibilityTest {
                 "lang/String | lang/Long | type arguments",
                 "type=()I | type=()I throws=java.io.IOException | METHOD_NOW_THROWS_CHECKED_EXCEPTION",
                 "method names | method more abstract public type=()V~method names | METHOD_ADDED_TO_INTERFACE",
+                "springframework.Bean | springframework.Pea | no longer implements",
                 "components=x | components=x,y | components",
                 "abstract interface | abstract interface sealed | sealed"
             })
@@ -122,6 +135,8 @@ class ApiCompatibilityTest {
     private static List<String> breaks(ApiListing released, ApiListing present) throws IOException {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
+        options.getIgnoreMissingClasses()
+                .setIgnoreMissingClassRegularExpression(List.of(Pattern.compile(ABSENT_LIBRARIES)));
         options.getClassPathEntries()
                 .addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
         List<String> breaks = new ArrayList<>();
@@ -154,12 +169,16 @@ class ApiCompatibilityTest {
                 breaks.add(name + ": " + change.getType());
     }
 
-    /** japicmp knows neither record patterns nor sealed types. */
+    /** japicmp knows neither record patterns, nor sealed types, nor the interfaces of absent libraries. */
     private static void compare(Declaration released, Declaration present, List<String> breaks) {
         String components = released.attributes().get("components");
         if (components != null
                 && !Objects.equals(components, present.attributes().get("components")))
             breaks.add(released.name() + ": the record's components are no longer " + components);
+        List<String> interfaces = List.of(present.list("implements"));
+        for (String each : released.list("implements"))
+            if (each.matches(ABSENT_LIBRARIES) && !interfaces.contains(each))
+                breaks.add(released.name() + ": no longer implements " + each);
         if (present.attributes().containsKey("sealed") && !released.attributes().containsKey("sealed"))
             breaks.add(released.name() + ": now sealed");
     }

@@ -5,7 +5,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,13 +18,14 @@ import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javassist.bytecode.AccessFlag;
+import javassist.bytecode.AnnotationDefaultAttribute;
 import javassist.bytecode.AttributeInfo;
 import javassist.bytecode.ClassFile;
 import javassist.bytecode.ConstPool;
 import javassist.bytecode.ExceptionsAttribute;
 import javassist.bytecode.FieldInfo;
+import javassist.bytecode.InnerClassesAttribute;
 import javassist.bytecode.MethodInfo;
 import javassist.bytecode.SignatureAttribute;
 
@@ -69,8 +69,11 @@ record ApiListing(List<String> lines) {
         }
     }
 
-    /** Lists those of the named classes that are on the class path, and all own types that they expose. */
-    static ApiListing of(Collection<String> names) throws IOException, ClassNotFoundException {
+    /**
+     * Lists those of the named classes that are on the class path, and all own types that they expose. Loads no class,
+     * so the libraries that they need may be missing.
+     */
+    static ApiListing of(Collection<String> names) throws IOException {
         SortedMap<String, List<String>> listed = new TreeMap<>();
         Deque<String> open = new ArrayDeque<>(names);
         ClassLoader loader = ApiListing.class.getClassLoader();
@@ -79,25 +82,29 @@ record ApiListing(List<String> lines) {
             if (listed.containsKey(name)) continue;
             try (InputStream in = loader.getResourceAsStream(name.replace('.', '/') + ".class")) {
                 if (in == null) continue;
-                Class<?> type = Class.forName(name, false, loader);
-                List<String> lines = describe(type, new ClassFile(new DataInputStream(in)));
+                ClassFile file = new ClassFile(new DataInputStream(in));
+                List<String> lines = describe(file);
                 listed.put(name, lines);
                 OWN_TYPE.matcher(String.join(" ", lines))
                         .results()
                         .forEach(found -> open.add(found.group().replace('/', '.')));
-                for (Class<?> nested : type.getDeclaredClasses())
-                    if (isVisible(nested.getModifiers())) open.add(nested.getName());
+                if (file.getAttribute(InnerClassesAttribute.tag) instanceof InnerClassesAttribute nested)
+                    for (int i = 0; i < nested.tableLength(); i++)
+                        if (name.equals(nested.outerClass(i)) && isVisible(nested.accessFlags(i)))
+                            open.add(nested.innerClass(i));
             }
         }
         return new ApiListing(listed.values().stream().flatMap(List::stream).toList());
     }
 
-    private static List<String> describe(Class<?> type, ClassFile file) {
-        String head = "class " + type.getName() + flags(type.getModifiers())
-                + (type.isSealed() && !type.isEnum() ? " sealed" : "")
+    private static List<String> describe(ClassFile file) {
+        int modifiers = file.getInnerAccessFlags() == -1 ? file.getAccessFlags() : file.getInnerAccessFlags();
+        boolean sealed = file.getAttribute("PermittedSubclasses") != null && (modifiers & AccessFlag.ENUM) == 0;
+        String head = "class " + file.getName() + flags(modifiers)
+                + (sealed ? " sealed" : "")
                 + attribute("extends", file.getSuperclass())
                 + attribute("implements", file.getInterfaces())
-                + attribute("components", components(type))
+                + attribute("components", components(file))
                 + signature(file.getAttribute(SignatureAttribute.tag));
         List<String> members = new ArrayList<>();
         for (FieldInfo field : file.getFields())
@@ -107,7 +114,7 @@ record ApiListing(List<String> lines) {
                         + signature(field.getAttribute(SignatureAttribute.tag)));
         for (MethodInfo method : file.getMethods())
             if (isVisible(method.getAccessFlags()))
-                members.add("  method " + method.getName() + flags(method.getAccessFlags())
+                members.add("  method " + method.getName() + flags(modifiers(method))
                         + attribute("type", method.getDescriptor())
                         + signature(method.getAttribute(SignatureAttribute.tag))
                         + (method.getExceptionsAttribute() == null
@@ -120,10 +127,17 @@ record ApiListing(List<String> lines) {
         return members;
     }
 
-    private static String[] components(Class<?> type) {
-        if (!type.isRecord()) return new String[0];
-        return Stream.of(type.getRecordComponents())
-                .map(RecordComponent::getName)
+    /** An element of an annotation that has a default is listed like a default method: users may leave it out. */
+    private static int modifiers(MethodInfo method) {
+        boolean hasDefault = method.getAttribute(AnnotationDefaultAttribute.tag) != null;
+        return method.getAccessFlags() & ~(hasDefault ? AccessFlag.ABSTRACT : 0);
+    }
+
+    private static String[] components(ClassFile file) {
+        if (file.getAttribute("Record") == null) return new String[0];
+        return file.getFields().stream()
+                .filter(field -> (field.getAccessFlags() & AccessFlag.STATIC) == 0)
+                .map(FieldInfo::getName)
                 .toArray(String[]::new);
     }
 

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.qa.moving.Program;
 import org.quorate.qa.moving.ServiceNodes;
 
-/** Services move in a cluster of two nodes of this build and one of the last release. */
+/** Services move in a cluster of two nodes of this build and one of the first release, which has no hand-over. */
 @Tag("long")
 class MovesBesideReleaseTest {
     @Test
     void plainServicesMoveBothWaysAndStateOnlyBetweenNewNodes(@TempDir Path directory) throws Exception {
         try (ServiceNodes nodes = new ServiceNodes(directory)) {
-            Program old = nodes.add("old", ReleasedBuild.classPath());
+            Program old = nodes.add("old", ReleasedBuild.FIRST.classPath());
             Program apple = nodes.add("apple");
             Program pear = nodes.add("pear");
             List<Program> all = List.of(old, apple, pear);

@@ -11,18 +11,27 @@ import java.util.concurrent.TimeUnit;
 import org.quorate.qa.Project;
 
 /**
- * The jars of the last release, built from git history into {@code target} and kept there. The property {@code
+ * The jars of a release, built from git history into {@code target} and kept there. A property such as {@code
  * released.checkout} names a checkout that is already built.
  */
-final class ReleasedBuild {
-    private static final String COMMIT = "37d554fa";
+enum ReleasedBuild {
+    /** Has no sequencer, no versions of members, no hand-over, and an older {@code store.db}. */
+    FIRST("37d554fa", "first.checkout"),
+    LAST("b3253a5d", "released.checkout");
+
     private static final Path LOG = Path.of("target", "released-build.log").toAbsolutePath();
 
-    private ReleasedBuild() {}
+    private final String commit;
+    private final String property;
+
+    ReleasedBuild(String commit, String property) {
+        this.commit = commit;
+        this.property = property;
+    }
 
     /** Returns the class path of the command line. Skips the test if there is no history. */
-    static String classPath() throws IOException, InterruptedException {
-        String ready = System.getProperty("released.checkout");
+    String classPath() throws IOException, InterruptedException {
+        String ready = System.getProperty(property);
         Path target = (ready != null ? Path.of(ready) : build())
                 .resolve("examples/target")
                 .toAbsolutePath();
@@ -30,18 +39,18 @@ final class ReleasedBuild {
         return target.resolve("classes") + File.pathSeparator + target.resolve("lib") + "/*";
     }
 
-    private static Path build() throws IOException, InterruptedException {
-        Path checkout = Path.of("target", "released-" + COMMIT).toAbsolutePath();
+    private Path build() throws IOException, InterruptedException {
+        Path checkout = Path.of("target", "released-" + commit).toAbsolutePath();
         Path complete = checkout.resolve("complete");
         if (Files.exists(complete)) return checkout;
         Files.createDirectories(checkout);
         String sources = checkout.resolve("sources.tar").toString();
-        boolean hasHistory = run(Project.ROOT, "git", "archive", "--output", sources, COMMIT);
-        if (!hasHistory) System.err.println("SKIPPED: the rolling upgrade needs git and the commit " + COMMIT);
-        assumeTrue(hasHistory, "git or the commit " + COMMIT + " is missing");
+        boolean hasHistory = run(Project.ROOT, "git", "archive", "--output", sources, commit);
+        if (!hasHistory) System.err.println("SKIPPED: the rolling upgrade needs git and the commit " + commit);
+        assumeTrue(hasHistory, "git or the commit " + commit + " is missing");
         assertThat(run(checkout, "tar", "-xf", sources)
                         && run(checkout, "mvn", "-B", "-Plauncher", "-pl", "examples", "-am", "package"))
-                .as("the build of %s; see %s", COMMIT, LOG)
+                .as("the build of %s; see %s", commit, LOG)
                 .isTrue();
         Files.createFile(complete);
         return checkout;

@@ -28,7 +28,7 @@ import org.quorate.agent.socket.AdminException;
 
 /**
  * Agents of the last release are upgraded one by one under writes, and go back as {@code docs/compatibility.md} says.
- * After each start, the store must have a sequencer if all are upgraded, and otherwise none.
+ * After each start, the store must have a sequencer, unless an agent of the first release is a member.
  */
 @Tag("long")
 class RollingUpgradeTest {
@@ -47,9 +47,18 @@ class RollingUpgradeTest {
     private Agent pear;
     private Agent plum;
 
+    /** Returns the release with which the cluster starts. */
+    ReleasedBuild release() {
+        return ReleasedBuild.LAST;
+    }
+
+    private boolean isFirstRelease() {
+        return release() == ReleasedBuild.FIRST;
+    }
+
     @BeforeEach
     void threeAgentsOfTheReleaseWrite() throws Exception {
-        released = ReleasedBuild.classPath();
+        released = release().classPath();
         apple = agent("apple", released);
         apple.create();
         awaitTogether();
@@ -107,15 +116,30 @@ class RollingUpgradeTest {
     void oneNodeGoesBackAndThenTheWholeCluster() throws Exception {
         for (Agent each : agents) restart(each, CURRENT);
         pear.stop();
-        pear.setStoreAside();
+        if (isFirstRelease()) pear.setStoreAside();
         pear.start(released);
         awaitTogether();
         awaitWrites();
-        assertSequencerOnlyIfAllAreUpgraded();
+        assertSequencerIfAllSupportOne();
         restart(pear, CURRENT);
         stopWriting();
         assertNothingIsLost("one node went back and forth");
 
+        if (isFirstRelease()) goBackWithABackup();
+        else goBackOneByOne();
+        apple.ask(command("set token").put("millis", 4000));
+        assertNothingIsLost("all went back");
+    }
+
+    private void goBackOneByOne() throws IOException, InterruptedException {
+        for (Agent each : agents) {
+            each.stop();
+            each.start(released);
+            awaitTogether();
+        }
+    }
+
+    private void goBackWithABackup() throws IOException, InterruptedException {
         String export = directory.resolve("export.db").toString();
         apple.ask(command("store export").put("file", export));
         for (Agent each : agents) each.stop();
@@ -125,8 +149,6 @@ class RollingUpgradeTest {
         }
         awaitTogether();
         apple.ask(command("store import").put("file", export));
-        apple.ask(command("set token").put("millis", 4000));
-        assertNothingIsLost("all went back");
     }
 
     private Agent agent(String name, String build) throws IOException {
@@ -148,12 +170,12 @@ class RollingUpgradeTest {
         agent.start(build);
         awaitTogether();
         awaitWrites();
-        assertSequencerOnlyIfAllAreUpgraded();
+        assertSequencerIfAllSupportOne();
     }
 
     /** Call it after some writes in the present view: by then, a view that can become direct has done so. */
-    private void assertSequencerOnlyIfAllAreUpgraded() {
-        if (agents.stream().allMatch(each -> each.build().equals(CURRENT)))
+    private void assertSequencerIfAllSupportOne() {
+        if (!isFirstRelease() || agents.stream().allMatch(each -> each.build().equals(CURRENT)))
             await().atMost(LONG)
                     .untilAsserted(
                             () -> assertThat(sequencers()).singleElement().matches(OptionalLong::isPresent));
@@ -184,12 +206,16 @@ class RollingUpgradeTest {
             });
     }
 
-    private static void assertVersions(Agent observer, String... upgraded) {
+    /** Agents of the first release report no version; all others do. */
+    private void assertVersions(Agent observer, String... upgraded) {
+        List<String> expected = isFirstRelease()
+                ? List.of(upgraded)
+                : agents.stream().map(each -> each.name).toList();
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(observer.ask(command("status")).objects("members"))
                         .filteredOn(member -> member.has("version"))
                         .map(member -> member.text("name").orElseThrow())
-                        .containsExactlyInAnyOrder(upgraded));
+                        .containsExactlyInAnyOrderElementsOf(expected));
     }
 
     /** Returns the fencing token. The lock is held until the client is closed. */

@@ -1,11 +1,13 @@
 package org.quorate.qa.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.agent.json.JsonObject;
 import org.quorate.micrometer.ClusterMetrics;
 import org.quorate.qa.Project;
 import org.quorate.testing.TestCluster;
@@ -28,8 +31,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * The commands, flags, JSON fields, events, routes and metrics of every recorded release are still there. Additions
- * pass. With {@code -Dcompatibility.record=NAME}, they are recorded as those of the release NAME.
+ * The commands, flags, JSON fields, events, routes, metrics and Spring properties of every recorded release are still
+ * there. Additions pass. With {@code -Dcompatibility.record=NAME}, they are recorded as those of the release NAME.
  */
 class SurfaceCompatibilityTest {
     private static final Path RECORDS = Path.of("src/test/resources/compatibility");
@@ -41,8 +44,12 @@ class SurfaceCompatibilityTest {
             "event", Pattern.compile("\\b(?:event|line)\\(\\s*\"([a-z-]+)\""));
 
     private static final Map<String, Pattern> NAMES_IN_ALL_SOURCES = Map.of(
-            "counter", Pattern.compile("\"((?:ring|drop|pack|groups|requests)\\.[a-z.-]*[a-z])\""),
-            "flight recorder event", Pattern.compile("@Name\\(\"([\\w.]+)\""));
+            "counter",
+            Pattern.compile("\"((?:ring|drop|pack|groups|requests)\\.[a-z.-]*[a-z])\""),
+            "counter, file or option",
+            Pattern.compile("\"((?:store|leases|handover|streams|join|formation)\\.[a-z.-]*[a-z])\""),
+            "flight recorder event",
+            Pattern.compile("@Name\\(\"([\\w.]+)\""));
 
     private final Surface seen = new Surface();
 
@@ -127,6 +134,29 @@ class SurfaceCompatibilityTest {
         }
 
         check("metrics");
+    }
+
+    /** Reads what Spring's annotation processor has found in the starter. */
+    @Test
+    void springPropertiesKeepTheirNamesAndTypes() throws Exception {
+        try (InputStream in = getClass().getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
+            for (JsonObject property :
+                    JsonObject.parse(new String(in.readAllBytes(), UTF_8)).objects("properties"))
+                seen.add(
+                        property.text("name").orElseThrow(),
+                        property.text("type").orElseThrow());
+        }
+
+        check("properties");
+    }
+
+    @Test
+    void findsAPropertyThatIsGoneOrHasAnotherType() {
+        Surface promised = new Surface();
+        promised.addLines(List.of("q.a => int", "q.b => int", "q.c => int"));
+        seen.addLines(List.of("q.a => int", "q.b => long", "q.new => int"));
+
+        assertThat(seen.lacks(promised)).containsExactly("q.b => int", "q.c => int");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ final class Tour implements AutoCloseable {
         this.seen = seen;
         this.http = new HttpVisitor(seen);
         variables.put("dir", directory.toString());
-        for (String name : List.of("a0", "a1", "b0", "b1", "c0")) variables.put(name, LoopbackAddress.random());
+        for (String name : List.of("a0", "a1", "b0", "b1", "c0", "f0")) variables.put(name, LoopbackAddress.random());
     }
 
     /** Returns the command line for these arguments; it has all commands if there are none. */
@@ -76,6 +77,7 @@ final class Tour implements AutoCloseable {
         String rest = words[2].strip();
         switch (words[0]) {
             case "agent" -> startAgent(node, rest);
+            case "secret" -> writeSecret(node, rest);
             case "cli" -> run(step, node, rest);
             case "socket" -> ask(node, rest).forEach(line -> noteLine(step, line));
             case "open" -> open(step, node, rest);
@@ -95,6 +97,11 @@ final class Tour implements AutoCloseable {
 
     private static void until(String step, Callable<Boolean> condition) {
         await(step).atMost(TIMEOUT).ignoreExceptions().until(condition);
+    }
+
+    private void writeSecret(String name, String text) throws IOException {
+        Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve(name), text), PosixFilePermissions.fromString("rw-------"));
     }
 
     private Path events(String node) {
