@@ -51,6 +51,11 @@ public interface ClusterStatus {
         return Map.of();
     }
 
+    /** Returns the nodes that are left out and why; see {@link Quorum#exclusions}. */
+    default List<Exclusion> exclusions() {
+        return quorum().exclusions();
+    }
+
     /** Returns every link to every other node. */
     List<LinkStatus> links();
 

@@ -29,6 +29,22 @@ public interface Quorum {
     /** Returns the nodes of the node list that are not members, in ascending order. */
     List<Member> missing();
 
+    /**
+     * Returns the nodes that are kept out of the healthy majority's membership and why, ascending by node. Includes
+     * this node if it is left out or waits. A change of this list alone is not reported to listeners.
+     */
+    default List<Exclusion> exclusions() {
+        return List.of();
+    }
+
+    /**
+     * Whether this node lacks quorum although the nodes with the missing votes run: it is left out, or their links are
+     * up. Do not override the votes then, because these nodes may be quorate.
+     */
+    default boolean isWithinReach() {
+        return false;
+    }
+
     /** Returns one line for people: whether the node is quorate, and why. */
     String message();
 

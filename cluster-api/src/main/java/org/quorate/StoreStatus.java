@@ -25,6 +25,14 @@ public interface StoreStatus {
         return Optional.empty();
     }
 
+    /**
+     * Whether the store waits for replicas here although enough of their nodes run, or this node is left out of a
+     * majority that runs. Nothing is lost then, and {@link StoreAdmin#continueAlone} is the wrong remedy.
+     */
+    default boolean isWithinReach() {
+        return false;
+    }
+
     /** Returns the store's id; empty if this node has no store yet. */
     Optional<UUID> id();
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 
@@ -48,6 +50,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private final Tags tags;
     private final AtomicLong askedAt = new AtomicLong();
     private final Map<LinkKey, List<Meter>> linkMeters = new HashMap<>(); // guarded by itself
+    private final Map<NodeId, List<Meter>> nodeMeters = new HashMap<>(); // guarded by linkMeters
     private final Set<String> dropMeters = new HashSet<>(); // guarded by linkMeters
     private final List<Meter> meters = new ArrayList<>(); // all others; guarded by linkMeters
     private boolean isClosed; // guarded by linkMeters
@@ -82,6 +85,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
             if (registry == null) return;
             meters.forEach(registry::remove);
             linkMeters.values().forEach(each -> each.forEach(registry::remove));
+            nodeMeters.values().forEach(each -> each.forEach(registry::remove));
         }
     }
 
@@ -233,12 +237,10 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         links = present;
         synchronized (linkMeters) {
             if (isClosed) return;
-            linkMeters.entrySet().removeIf(each -> {
-                if (present.containsKey(each.getKey())) return false;
-                each.getValue().forEach(registry::remove);
-                return true;
-            });
-            for (LinkKey each : present.keySet()) linkMeters.computeIfAbsent(each, link -> register(registry, link));
+            follow(registry, linkMeters, present.keySet(), link -> register(registry, link));
+            Set<NodeId> listed = new HashSet<>();
+            newest.config().nodes().forEach(each -> listed.add(each.id()));
+            follow(registry, nodeMeters, listed, peer -> register(registry, peer));
             for (String each : newest.counters().keySet())
                 if (each.contains(DROP) && dropMeters.add(each))
                     meters.add(
@@ -246,6 +248,33 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
                                     .tag("reason", each.replaceFirst("drop\\.", ""))
                                     .register(registry));
         }
+    }
+
+    /** Makes {@code meters} have those of the {@code present} keys, and no others. */
+    private static <K> void follow(
+            MeterRegistry registry, Map<K, List<Meter>> meters, Set<K> present, Function<K, List<Meter>> register) {
+        meters.entrySet().removeIf(each -> {
+            if (present.contains(each.getKey())) return false;
+            each.getValue().forEach(registry::remove);
+            return true;
+        });
+        for (K each : present) meters.computeIfAbsent(each, register);
+    }
+
+    /** All causes have a meter from the start, so that the first reading of an exclusion shows it. */
+    private List<Meter> register(MeterRegistry registry, NodeId peer) {
+        List<Meter> meters = new ArrayList<>();
+        for (Exclusion.Cause cause : Exclusion.Cause.values())
+            meters.add(Gauge.builder("quorate.excluded", () -> isExcluded(peer, cause) ? 1 : 0)
+                    .description("1 if the peer is left out for this cause, else 0")
+                    .tags(tags.and(
+                            "peer", peer.toString(), "cause", cause.name().toLowerCase(Locale.ROOT)))
+                    .register(registry));
+        return meters;
+    }
+
+    private boolean isExcluded(NodeId peer, Exclusion.Cause cause) {
+        return node.quorum().exclusions().stream().anyMatch(each -> each.node().equals(peer) && each.cause() == cause);
     }
 
     private List<Meter> register(MeterRegistry registry, LinkKey link) {

@@ -137,11 +137,10 @@ final class LocalLeases implements LocalLease.Owner {
         queries.unlessDone(
                 future,
                 ClusterStore.DEFAULT_TIMEOUT,
-                () -> future.completeExceptionally(
-                        new ClusterException(
-                                Code.READ_ONLY,
-                                what + " after " + ClusterStore.DEFAULT_TIMEOUT.toSeconds()
-                                        + " s; see 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'")));
+                () -> future.completeExceptionally(new ClusterException(
+                        Code.READ_ONLY,
+                        what + " after " + ClusterStore.DEFAULT_TIMEOUT.toSeconds()
+                                + " s; 'quorate store status' says why, and what to do")));
     }
 
     @Override

@@ -90,11 +90,10 @@ final class ClusterAdmission implements Admission {
     public List<Problem> check(Applicant request) {
         List<Problem> problems = new ArrayList<>();
         if (!isCurrent())
-            problems.add(
-                    Problem.error(
-                            Code.NO_QUORUM,
-                            "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
-                                    + " 'quorate status' and 'quorate store status'. If most replicas are lost for good, run 'quorate store continue'"));
+            problems.add(Problem.error(
+                    Code.NO_QUORUM,
+                    "the cluster cannot add a node now, because it has no quorum or its store is read-only; see"
+                            + " 'quorate status' and 'quorate store status', which say what to do"));
         StoredConfig config = config();
         if (request.node().force()) online(config, request.node().name()).ifPresent(problems::add);
         problems.addAll(NodeAddition.of(

@@ -17,6 +17,7 @@ import org.quorate.ClusterStore;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.NodeId;
+import org.quorate.Quorum;
 import org.quorate.Registration;
 import org.quorate.Replies;
 import org.quorate.RequestGroup;
@@ -119,6 +120,13 @@ public final class NodeCluster implements ChangeCluster {
     @Override
     public boolean isQuorate() {
         return membership.hasView() && membership.quorum().isQuorate();
+    }
+
+    @Override
+    public Optional<String> quorumWithinReach() {
+        if (!membership.hasView()) return Optional.empty();
+        Quorum quorum = membership.quorum();
+        return quorum.isWithinReach() ? quorum.explanation().advice() : Optional.empty();
     }
 
     @Override

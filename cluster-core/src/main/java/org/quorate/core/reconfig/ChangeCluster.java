@@ -41,6 +41,11 @@ public interface ChangeCluster extends AutoCloseable {
 
     boolean isQuorate();
 
+    /** Returns what to do if this node lacks quorum although nodes with enough votes run; otherwise empty. */
+    default Optional<String> quorumWithinReach() {
+        return Optional.empty();
+    }
+
     /** Returns the version of the configuration that this node uses. */
     long runningVersion();
 

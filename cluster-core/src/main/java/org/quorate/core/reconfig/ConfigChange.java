@@ -275,8 +275,12 @@ final class ConfigChange {
         if (!awaitQuorum())
             throw refused(
                     Problem.Code.NOT_QUORATE,
-                    "the configuration cannot be changed: the cluster has no quorum; start the missing nodes, or, if"
-                            + " they are off for certain, lower the expected votes with 'quorate expected'");
+                    "the configuration cannot be changed: "
+                            + cluster.quorumWithinReach()
+                                    .map(advice -> "this node has no quorum; " + advice)
+                                    .orElse(
+                                            "the cluster has no quorum; start the missing nodes, or, if they are off for"
+                                                    + " certain, lower the expected votes with 'quorate expected'"));
         try {
             if (options.isForced() && !options.isDryRun() && intent.node().isPresent())
                 cluster.continueWithout(intent.node().getAsInt(), remaining());

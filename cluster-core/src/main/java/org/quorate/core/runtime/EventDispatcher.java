@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.Exclusion;
 import org.quorate.GroupChange;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
@@ -100,6 +101,7 @@ final class EventDispatcher implements DriverListener {
         ViewSnapshot next = statusTracker.view(installedView.quorum());
         boolean first = membership.newestView().isEmpty();
         boolean decided = membership.decide(next.quorum(), next);
+        parts.reachListener.accept(next.quorum().reach());
         readiness.viewInstalled(next);
         if (first) lifecycle.firstView();
         if (first) membership.installed().complete(next);
@@ -119,6 +121,7 @@ final class EventDispatcher implements DriverListener {
     private void publish(QuorumState state) {
         QuorumSnapshot newest = statusTracker.quorum(state);
         boolean decided = membership.decide(newest, membership.newestView().orElse(null));
+        parts.reachListener.accept(newest.reach());
         readiness.quorumChanged(newest);
         parts.members.update();
         if (decided) listeners.postQuorum(newest);
@@ -150,6 +153,28 @@ final class EventDispatcher implements DriverListener {
     @Override
     public void peerExited(NodeId peer, boolean hasExited) {
         statusTracker.setExited(peer, hasExited);
+        reachChanged();
+    }
+
+    @Override
+    public void peerChanged(NodeId peer, boolean isReachable) {
+        statusTracker.setReachable(peer, isReachable);
+        reachChanged();
+    }
+
+    @Override
+    public void exclusionsChanged(List<Exclusion> exclusions) {
+        statusTracker.setExclusions(exclusions);
+        reachChanged();
+    }
+
+    /** Renews the reasons and the advice. The decision stays the same, so listeners receive nothing. */
+    private void reachChanged() {
+        if (membership.newestView().isEmpty() || membership.isStopped()) return;
+        if (membership.quorum().reach().equals(statusTracker.reach())) return;
+        parts.members.update();
+        readiness.quorumChanged(membership.quorum());
+        parts.reachListener.accept(statusTracker.reach());
     }
 
     @Override

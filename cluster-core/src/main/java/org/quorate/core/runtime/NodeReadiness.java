@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
+import org.quorate.Exclusion;
 import org.quorate.Member;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
@@ -123,7 +124,7 @@ final class NodeReadiness {
         if (quorum == null) return;
         withoutReplica.removeIf(
                 each -> group.hasMember(each) || group.config().node(each).isEmpty());
-        Readiness now = decide(quorum);
+        Readiness now = withExclusion(decide(quorum), quorum);
         present = now;
         if (now.isReady() || store.obstacle().isEmpty()) firstData.complete(null);
         if (!now.isReady()) return;
@@ -143,6 +144,15 @@ final class NodeReadiness {
                         + " votes; restore them with 'quorate quorum votes', or restart it.");
         if (store.isAbsent() && !withoutReplica.isEmpty()) return WITHOUT_STORE;
         return store.obstacle().isEmpty() ? READY : notReady(store.obstacle());
+    }
+
+    /** If this node is left out, that is the real reason why it is not ready. */
+    private Readiness withExclusion(Readiness readiness, Quorum decision) {
+        if (readiness.isReady()) return readiness;
+        String state = decision.isQuorate() ? "" : "the node is not quorate: ";
+        for (Exclusion each : decision.exclusions())
+            if (each.node().equals(self)) return notReady(state + each.message());
+        return readiness;
     }
 
     private static Readiness notReady(String why) {

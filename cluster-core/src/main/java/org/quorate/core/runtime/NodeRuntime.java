@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
@@ -29,6 +30,7 @@ import org.quorate.View;
 import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.group.LoopGroup;
 import org.quorate.core.runtime.group.ReplicaGroup;
+import org.quorate.core.runtime.status.Reach;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.StateStore;
 
@@ -157,6 +159,11 @@ public final class NodeRuntime implements AutoCloseable {
     /** Receives each change of the store's condition, on the event loop. */
     public void storeChanged(StoreCondition condition) {
         parts.readiness.storeChanged(condition);
+    }
+
+    /** Sets the one listener that learns which nodes run, on the event loop. Call it before {@link #start}. */
+    public void onReach(Consumer<Reach> listener) {
+        parts.reachListener = listener;
     }
 
     /** Whether a listed node keeps no replica of the store, so that none is created by itself. On the event loop. */

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.protocol.NodeInput;
@@ -12,6 +13,7 @@ import org.quorate.core.runtime.callback.CallbackQueue;
 import org.quorate.core.runtime.group.GroupChannel;
 import org.quorate.core.runtime.group.LocalGroups;
 import org.quorate.core.runtime.loop.LoopQueue;
+import org.quorate.core.runtime.status.Reach;
 import org.quorate.core.runtime.status.StatusTracker;
 
 /** The parts of the runtime that hold no resources, and so exist before the node starts and after it has stopped. */
@@ -26,6 +28,7 @@ final class RuntimeParts {
     final MemberDetails members;
     final NodeReadiness readiness;
     final EngineRequests requests;
+    volatile Consumer<Reach> reachListener = reach -> {};
 
     /** {@code inNode} returns whether the node needs the calling thread. */
     RuntimeParts(NodeSettings settings, RuntimeOptions options, Clock clock, BooleanSupplier inNode) {

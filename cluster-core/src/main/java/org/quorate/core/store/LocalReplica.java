@@ -18,12 +18,14 @@ import org.quorate.StoreStatus;
 import org.quorate.core.runtime.StoreCondition;
 import org.quorate.core.runtime.group.ReplicaGroup;
 import org.quorate.core.runtime.jfr.FlightLog;
+import org.quorate.core.runtime.status.Reach;
 import org.quorate.core.store.ReplicaStorage.Content;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.replica.ReplicaEffect.Failure;
 import org.quorate.core.store.replica.ReplicaEngine;
 import org.quorate.core.store.replica.ReplicaInput;
+import org.quorate.core.store.replica.ReplicaStatus;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.spi.EventLoop;
 import org.slf4j.Logger;
@@ -62,6 +64,7 @@ final class LocalReplica {
     private ReplicaInput.@Nullable Quorate quorum;
     private EventLoop.@Nullable Alarm warning;
     private boolean isWarned;
+    private Reach reach = Reach.NONE;
     private StoreCondition condition = StoreCondition.ABSENT;
 
     private record Running(ReplicaEngine engine, ReplicaDriver driver, ReplicatedTree data) {}
@@ -119,6 +122,12 @@ final class LocalReplica {
         if (configuration != null) accept(configuration);
         if (quorum != null) accept(quorum);
         reportCondition();
+    }
+
+    /** Learns which nodes run, which changes the advice of a read-only store. */
+    void reachChanged(Reach newest) {
+        reach = newest;
+        if (running != null) reportCondition();
     }
 
     /** Runs after each step of the engine, so it does next to nothing while the node stays ready. */
@@ -238,10 +247,27 @@ final class LocalReplica {
     }
 
     StoreStatus status() {
-        StatusSnapshot status = running == null
-                ? StatusSnapshot.replaced(history.newest(), disk.problem())
-                : StatusSnapshot.of(running.engine.status(this::names), history.newest(), disk.problem());
+        StatusSnapshot status = replicaStatus()
+                .map(own -> StatusSnapshot.of(own, despiteMajority(own), history.newest(), disk.problem()))
+                .orElseGet(() -> StatusSnapshot.replaced(history.newest(), disk.problem()));
         return status.interruptedAt(leases.interruptedAt());
+    }
+
+    /** Returns which nodes outside the ring may go on with the store; empty if too few run. */
+    Optional<String> majorityElsewhere() {
+        return replicaStatus().flatMap(this::shortfall).flatMap(Shortfall::elsewhere);
+    }
+
+    private Optional<ReplicaStatus> replicaStatus() {
+        return running == null ? Optional.empty() : Optional.of(running.engine.status(this::names));
+    }
+
+    private Optional<String> despiteMajority(ReplicaStatus status) {
+        return shortfall(status).flatMap(Shortfall::despiteMajority);
+    }
+
+    private Optional<Shortfall> shortfall(ReplicaStatus status) {
+        return status.awaited().map(awaited -> new Shortfall(awaited, reach, node -> names(List.of(node))));
     }
 
     private String names(Collection<NodeId> nodes) {
@@ -304,7 +330,9 @@ final class LocalReplica {
         @Override
         public void readOnly(String problem) {
             setWarning(group.loop().nowNanos() + WARN_NANOS);
-            flight.storeChanged(false, data.tree().version(), problem);
+            String why =
+                    replicaStatus().flatMap(LocalReplica.this::despiteMajority).orElse(problem);
+            flight.storeChanged(false, data.tree().version(), why);
         }
     }
 }

@@ -98,15 +98,18 @@ final class ReplicaAdmin implements StoreAdmin {
         found(ticket, loop.nowNanos() + REPORT_NANOS);
     }
 
-    /** Waits until all connected replicas have reported what they have. */
+    /**
+     * Waits until all connected replicas have reported what they have, and until the links of nodes that were just
+     * stopped are down.
+     */
     private void found(long ticket, long deadlineNanos) {
         if (replica.isServing()) {
             refuse(ticket, "a majority of the replicas is connected");
             return;
         }
-        if (!replica.canFound()) {
-            if (loop.nowNanos() >= deadlineNanos)
-                refuse(ticket, "some connected replicas do not report what they have; try again");
+        Optional<String> obstacle = obstacle();
+        if (obstacle.isPresent()) {
+            if (loop.nowNanos() >= deadlineNanos) refuse(ticket, obstacle.get());
             else loop.newAlarm(() -> found(ticket, deadlineNanos)).setAt(loop.nowNanos() + PAUSE_NANOS);
             return;
         }
@@ -116,6 +119,15 @@ final class ReplicaAdmin implements StoreAdmin {
                     if (late == null) answer(ticket);
                     else fail(ticket, replica.status().message());
                 }));
+    }
+
+    private Optional<String> obstacle() {
+        Optional<String> elsewhere = replica.majorityElsewhere();
+        if (elsewhere.isPresent())
+            return Optional.of("a majority of the replicas still runs, so continuing would split the store: "
+                    + elsewhere.get() + ". Remove that cause, or stop the nodes outside this node's ring first");
+        if (replica.canFound()) return Optional.empty();
+        return Optional.of("some connected replicas do not report what they have; try again");
     }
 
     @Override

@@ -21,21 +21,29 @@ record StatusSnapshot(
         long bytes,
         List<StoreReplica> replicas,
         Optional<NodeId> sequencer,
-        Optional<Instant> readOnlySince)
+        Optional<Instant> readOnlySince,
+        boolean isWithinReach)
         implements StoreStatus {
     /** Returns the state while the replica is replaced by an empty one. */
     static StatusSnapshot replaced(Tree tree, String diskProblem) {
         String problem = "this node's replica is being replaced";
         return of(
-                new ReplicaStatus(DurableState.NO_STORE, false, problem, List.of(), Optional.empty()),
+                new ReplicaStatus(DurableState.NO_STORE, false, problem, List.of(), Optional.empty(), Optional.empty()),
+                Optional.empty(),
                 tree,
                 diskProblem);
     }
 
-    /** {@code diskProblem} is empty if this node can write its replica. */
-    static StatusSnapshot of(ReplicaStatus replica, Tree tree, String diskProblem) {
-        String message =
-                replica.isWritable() ? "The store is writable." : "The store is read-only: " + replica.problem() + ".";
+    /**
+     * Returns the state of a running replica.
+     *
+     * @param despiteMajority replaces the replica's problem if enough nodes run
+     * @param diskProblem empty if this node can write its replica
+     */
+    static StatusSnapshot of(ReplicaStatus replica, Optional<String> despiteMajority, Tree tree, String diskProblem) {
+        String message = replica.isWritable()
+                ? "The store is writable."
+                : "The store is read-only: " + despiteMajority.orElse(replica.problem()) + ".";
         if (!diskProblem.isEmpty())
             message += " This node " + diskProblem + "; free space, or check the disk and the permissions.";
         return new StatusSnapshot(
@@ -47,13 +55,15 @@ record StatusSnapshot(
                 tree.bytes(),
                 replica.replicas(),
                 replica.sequencer(),
-                Optional.empty());
+                Optional.empty(),
+                despiteMajority.isPresent());
     }
 
     /** Returns a copy that has been read-only since {@code time}, unless it is writable. */
     StatusSnapshot interruptedAt(Optional<Instant> time) {
         return isWritable
                 ? this
-                : new StatusSnapshot(false, message, id, version, entries, bytes, replicas, sequencer, time);
+                : new StatusSnapshot(
+                        false, message, id, version, entries, bytes, replicas, sequencer, time, isWithinReach);
     }
 }

@@ -90,6 +90,7 @@ public final class StoreService implements NodeService {
                 allowsDirect,
                 runtime::storeChanged,
                 runtime::knowsNodeWithoutReplica);
+        runtime.onReach(replica::reachChanged);
         admin = new ReplicaAdmin(self, group.loop(), replica, history, requests, callbacks, directory);
     }
 

@@ -3,10 +3,18 @@ package org.quorate.core.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.quorate.ClusterManager;
+import org.quorate.Exclusion;
 import org.quorate.Group;
+import org.quorate.NodeId;
+import org.quorate.Quorum;
 import org.quorate.interop.Await;
 import org.quorate.micrometer.ClusterMetrics;
 import org.quorate.testing.TestCluster;
@@ -45,6 +53,42 @@ class ClusterMetricsTest {
                     registry::getMetersAsString,
                     () -> registry.getMeters().isEmpty());
         }
+    }
+
+    @Test
+    void showsWhoIsLeftOutAndWhy() {
+        try (TestCluster cluster = TestCluster.start(2)) {
+            ClusterManager real = cluster.node(1);
+            AtomicReference<List<Exclusion>> exclusions = new AtomicReference<>(List.of());
+            Quorum quorum = replace(Quorum.class, real.quorum(), "exclusions", exclusions::get);
+            try (ClusterMetrics metrics =
+                    new ClusterMetrics(replace(ClusterManager.class, real, "quorum", () -> quorum))) {
+                metrics.bindTo(registry);
+                until(
+                        "each node and cause has a meter",
+                        () -> registry.find("quorate.excluded").gauges().size() == 10);
+
+                exclusions.set(List.of(Exclusion.of(NodeId.of(2), Exclusion.Cause.DISK, List.of(), "slow")));
+                assertThat(gauge("quorate.excluded", "node", "node-1", "peer", "2", "cause", "disk"))
+                        .isEqualTo(1);
+                assertThat(registry.find("quorate.excluded").gauges())
+                        .filteredOn(each -> each.value() != 0)
+                        .hasSize(1);
+
+                exclusions.set(List.of());
+                assertThat(gauge("quorate.excluded", "peer", "2", "cause", "disk"))
+                        .isZero();
+            }
+            assertThat(registry.getMeters()).isEmpty();
+        }
+    }
+
+    private static <T> T replace(Class<T> type, T real, String name, Supplier<?> result) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) ->
+                        method.getName().equals(name) ? result.get() : method.invoke(real, arguments)));
     }
 
     @Test

@@ -144,8 +144,15 @@ final class Messages {
                 + (settings.isDisposable()
                         ? "If its majority is lost, the replicas start over by themselves when at least "
                                 + settings.size() + " are running and all addresses of the seeds answer"
-                        : "Start its other members. If their data is lost for good, run 'quorate expected 1' and"
-                                + " 'quorate store continue' on a member");
+                        : remedy(members.size(), settings.size()));
+    }
+
+    /** Only a member knows the size of a cluster that has grown, so it has the last word. */
+    private static String remedy(int found, int size) {
+        return 2 * found > size
+                ? "If this lasts, run 'quorate status' on a member, which says why"
+                : "Start its other members. If 'quorate status' on a member shows that they are unreachable, and their"
+                        + " data is lost for good, run 'quorate expected 1' and 'quorate store continue' there";
     }
 
     static String fullTrial(List<Answer.Present> members) {

@@ -190,6 +190,26 @@ final class Events {
         long atLeast;
     }
 
+    /** A node is left out, or no longer. */
+    @Name("org.quorate.Exclusion")
+    @Label("Exclusion")
+    @Description("A node is left out of the majority's ring, its reason has changed, or it is no longer left out")
+    static final class Exclusion extends NodeEvent {
+        @Label("Peer")
+        @Description("Id of the node that is left out; may be the one that reports")
+        int peer;
+
+        @Label("Excluded")
+        @Description("False when the exclusion ends")
+        boolean excluded;
+
+        @Label("Cause")
+        String cause = "";
+
+        @Label("Sentence")
+        String sentence = "";
+    }
+
     /** The token was lost. */
     @Name("org.quorate.TokenLoss")
     @Label("Token Loss")

@@ -1,8 +1,10 @@
 package org.quorate.core.runtime.jfr;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.RingId;
@@ -50,6 +52,9 @@ public interface FlightLog extends AutoCloseable {
 
     /** No token arrived within the token timeout; {@code phase} is the protocol's phase. */
     default void tokenLost(RingId ringId, String phase) {}
+
+    /** These nodes are now left out. */
+    default void exclusionsChanged(List<Exclusion> exclusions) {}
 
     /** A message of the protocol, such as a search for a new ring, or a node that did not respond. */
     default void noted(boolean warning, String message) {}

@@ -2,10 +2,12 @@ package org.quorate.core.runtime.jfr;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.FlightRecorderListener;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.LinkStatus.Latency;
 import org.quorate.NodeId;
@@ -30,6 +32,7 @@ final class RecordingFlightLog implements FlightLog {
             begin();
         }
     };
+    private List<Exclusion> exclusions = List.of(); // confined to the event loop
     private volatile boolean begun; // written under this
     private boolean closed; // guarded by this
 
@@ -177,6 +180,25 @@ final class RecordingFlightLog implements FlightLog {
         Events.TokenLoss event = of(new Events.TokenLoss());
         event.ringId = ringId.toString();
         event.phase = phase;
+        event.commit();
+    }
+
+    @Override
+    public void exclusionsChanged(List<Exclusion> newest) {
+        List<Exclusion> former = exclusions;
+        exclusions = newest;
+        if (!begun) return;
+        for (Exclusion each : former)
+            if (newest.stream().noneMatch(other -> other.node().equals(each.node()))) commit(each, false);
+        for (Exclusion each : newest) if (!former.contains(each)) commit(each, true);
+    }
+
+    private void commit(Exclusion exclusion, boolean excluded) {
+        Events.Exclusion event = of(new Events.Exclusion());
+        event.peer = exclusion.node().value();
+        event.excluded = excluded;
+        event.cause = exclusion.cause().name();
+        event.sentence = excluded ? exclusion.message() : "";
         event.commit();
     }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
@@ -30,6 +31,12 @@ public interface DriverListener extends NodeEffect.Receiver {
 
     /** The process of a peer has exited, or the peer is reachable again. */
     void peerExited(NodeId peer, boolean hasExited);
+
+    /** A peer became reachable or unreachable over its links. */
+    void peerChanged(NodeId peer, boolean isReachable);
+
+    /** The list of the nodes that are left out has changed. */
+    void exclusionsChanged(List<Exclusion> exclusions);
 
     void configurationApplied(ClusterConfig config);
 

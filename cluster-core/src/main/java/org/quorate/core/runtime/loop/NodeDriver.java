@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.ReloadReport;
@@ -414,6 +415,12 @@ public final class NodeDriver implements NodeEffect.Host {
     @Override
     public void tokenLost(RingId ringId, String phase) {
         flight.tokenLost(ringId, phase);
+    }
+
+    @Override
+    public void exclusionsChanged(List<Exclusion> exclusions) {
+        flight.exclusionsChanged(exclusions);
+        events.exclusionsChanged(exclusions);
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class TransportReports implements TransportListener {
             LOG.info("node {}: node {} is {}: {}", self, peer, reachable ? "reachable" : "unreachable", why);
         driver.run(() -> driver.flight().peerChanged(peer, reachable, why));
         if (reachable) driver.run(() -> events.peerExited(peer, false));
+        driver.run(() -> events.peerChanged(peer, reachable));
         if (reachable) driver.submit(new NodeInput.PeerReachable(peer));
     }
 

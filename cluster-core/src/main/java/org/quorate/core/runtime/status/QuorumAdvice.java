@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.quorate.Exclusion;
 import org.quorate.Member;
 import org.quorate.QuorumDeviceStatus;
 import org.quorate.QuorumExplanation;
@@ -26,13 +27,12 @@ final class QuorumAdvice {
      * @param warnings of the provider about its settings
      */
     static QuorumExplanation explain(
-            QuorumState quorum, List<MissingNode> missing, int listedVotes, List<String> warnings) {
+            QuorumState quorum, List<MissingNode> missing, int listedVotes, List<String> warnings, Reach reach) {
         List<Member> candidates = missing.stream()
                 .map(MissingNode::node)
                 .filter(m -> m.votes() > 0)
                 .toList();
-        int wanted = quorum.basis() == Basis.ALL_TOGETHER ? quorum.expectedVotes() : quorum.quorum();
-        int lacking = Math.max(0, wanted - quorum.totalVotes());
+        int lacking = lacking(quorum);
         int spare = quorum.basis() == Basis.RULE ? 0 : Math.max(0, quorum.totalVotes() - quorum.quorum());
         return new QuorumExplanation(
                 quorum.isQuorate(),
@@ -43,11 +43,38 @@ final class QuorumAdvice {
                 quorum.isQuorate() ? spare : 0,
                 quorum.isQuorate()
                         ? Optional.empty()
-                        : Optional.of(advice(quorum, lacking, candidates)
+                        : Optional.of(despiteVotes(quorum, candidates, reach)
+                                        .orElseGet(() -> advice(quorum, lacking, candidates))
                                 + deviceProblem(quorum)
                                         .map(problem -> "; " + problem)
                                         .orElse("")),
                 warnings(quorum, listedVotes, warnings));
+    }
+
+    private static int lacking(QuorumState quorum) {
+        int wanted = quorum.basis() == Basis.ALL_TOGETHER ? quorum.expectedVotes() : quorum.quorum();
+        return Math.max(0, wanted - quorum.totalVotes());
+    }
+
+    /** Returns the advice for a node that lacks quorum although nodes with enough votes run; otherwise empty. */
+    static Optional<String> despiteVotes(QuorumState quorum, List<Member> missing, Reach reach) {
+        if (quorum.isQuorate()) return Optional.empty();
+        Optional<Exclusion> own = reach.leftOut();
+        if (own.isPresent())
+            return Optional.of("the majority runs without this node, so leave the votes as they are: "
+                    + own.get().message().replaceFirst("\\.$", ""));
+        List<Member> running = missing.stream()
+                .filter(each -> each.votes() > 0 && reach.outsiders().contains(each.id()))
+                .toList();
+        int lacking = lacking(quorum);
+        if (quorum.basis() == Basis.RULE
+                || lacking == 0
+                || running.stream().mapToInt(Member::votes).sum() < lacking) return Optional.empty();
+        return Optional.of("nodes with enough votes run, so leave the votes as they are: "
+                + running.stream()
+                        .map(each -> each + " " + reach.describe(each.id()))
+                        .collect(Collectors.joining(", and "))
+                + "; if this lasts, see 'quorate links' and the logs of these nodes");
     }
 
     private static List<String> warnings(QuorumState quorum, int listed, List<String> ofProvider) {

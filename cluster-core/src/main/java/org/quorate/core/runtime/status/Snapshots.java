@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterStatus;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.NodeId;
@@ -82,14 +83,21 @@ public final class Snapshots {
      * @param missingNodes nodes of the node list that are not members
      * @param listedVotes votes of the members, and of the missing nodes in the node list
      * @param warnings of the provider about its settings
+     * @param reach which nodes run, and which are left out
      */
     public record QuorumSnapshot(
-            QuorumState state, List<MissingNode> missingNodes, int listedVotes, List<String> warnings)
+            QuorumState state, List<MissingNode> missingNodes, int listedVotes, List<String> warnings, Reach reach)
             implements Quorum {
         /** Copies the lists. */
         public QuorumSnapshot {
             missingNodes = List.copyOf(missingNodes);
             warnings = List.copyOf(warnings);
+        }
+
+        /** Creates a decision that knows nothing about the missing nodes. */
+        public QuorumSnapshot(
+                QuorumState state, List<MissingNode> missingNodes, int listedVotes, List<String> warnings) {
+            this(state, missingNodes, listedVotes, warnings, Reach.NONE);
         }
 
         @Override
@@ -118,13 +126,23 @@ public final class Snapshots {
         }
 
         @Override
+        public List<Exclusion> exclusions() {
+            return reach.exclusions();
+        }
+
+        @Override
+        public boolean isWithinReach() {
+            return QuorumAdvice.despiteVotes(state, missing(), reach).isPresent();
+        }
+
+        @Override
         public String message() {
             return state.summary();
         }
 
         @Override
         public QuorumExplanation explanation() {
-            return QuorumAdvice.explain(state, missingNodes, listedVotes, warnings);
+            return QuorumAdvice.explain(state, missingNodes, listedVotes, warnings, reach);
         }
 
         @Override

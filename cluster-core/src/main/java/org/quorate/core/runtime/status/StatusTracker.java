@@ -4,14 +4,17 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.NodeConfig;
@@ -43,6 +46,8 @@ public final class StatusTracker {
     private final Map<NodeId, Instant> exits = new HashMap<>();
     private final Map<NodeId, Map<String, String>> attributes = new HashMap<>();
     private final Map<NodeId, String> versions = new HashMap<>();
+    private final Set<NodeId> reachable = new HashSet<>();
+    private List<Exclusion> exclusions = List.of();
     private @Nullable QuorumWarnings quorumWarnings;
     private List<String> warnings = List.of();
     private @Nullable RingView view;
@@ -65,6 +70,7 @@ public final class StatusTracker {
         config = changed;
         missingSince.keySet().removeIf(node -> changed.node(node).isEmpty());
         exits.keySet().removeIf(node -> changed.node(node).isEmpty());
+        reachable.removeIf(node -> changed.node(node).isEmpty());
         findWarnings();
     }
 
@@ -93,6 +99,39 @@ public final class StatusTracker {
     public void setExited(NodeId node, boolean hasExited) {
         if (hasExited) exits.putIfAbsent(node, clock.instant());
         else exits.remove(node);
+    }
+
+    /** Notes whether the links to a node carry data. */
+    public void setReachable(NodeId node, boolean isReachable) {
+        if (isReachable) reachable.add(node);
+        else reachable.remove(node);
+    }
+
+    /** Replaces the list of the nodes that are left out. */
+    public void setExclusions(List<Exclusion> newest) {
+        exclusions = newest;
+    }
+
+    /** Returns who runs. Links stay up for a while after a node falls silent, so its exclusion takes precedence. */
+    public Reach reach() {
+        Set<NodeId> members = view == null ? Set.of(self) : Set.copyOf(view.members());
+        List<Exclusion> present =
+                exclusions.stream().filter(each -> !isGone(each.node())).toList();
+        Set<NodeId> outsiders = new HashSet<>(reachable);
+        for (Exclusion each : present) {
+            if (each.cause() == Exclusion.Cause.SILENT) outsiders.remove(each.node());
+            else outsiders.add(each.node());
+        }
+        outsiders.removeIf(node -> members.contains(node) || isGone(node));
+        return new Reach(
+                members,
+                outsiders,
+                present,
+                present.stream().filter(each -> each.node().equals(self)).findFirst());
+    }
+
+    private boolean isGone(NodeId node) {
+        return exits.containsKey(node) || config.node(node).isEmpty();
     }
 
     private boolean isForgotten(NodeId node, RingView next) {
@@ -159,7 +198,7 @@ public final class StatusTracker {
                 .toList();
         int listed = members(present, state).stream().mapToInt(Member::votes).sum()
                 + missing.stream().mapToInt(each -> each.node().votes()).sum();
-        return new QuorumSnapshot(state, missing, listed, warnings);
+        return new QuorumSnapshot(state, missing, listed, warnings, reach());
     }
 
     /** Creates a snapshot. Adds up counters of the same name. */

@@ -25,9 +25,32 @@ import org.quorate.StoreReplica.State;
  * @param problem why they are not; empty if they are
  * @param replicas all known replicas in the order of their nodes
  * @param sequencer the node that orders the entries; empty if the ring does
+ * @param awaited present if only missing replicas keep the store read-only. The problem then presumes that their nodes
+ *     are off
  */
 public record ReplicaStatus(
-        UUID store, boolean isWritable, String problem, List<StoreReplica> replicas, Optional<NodeId> sequencer) {
+        UUID store,
+        boolean isWritable,
+        String problem,
+        List<StoreReplica> replicas,
+        Optional<NodeId> sequencer,
+        Optional<Awaited> awaited) {
+    /**
+     * The replicas that a read-only store waits for.
+     *
+     * @param nodes their nodes, except those that are known to have another replica now
+     * @param needed how many replicas have to return; may exceed the nodes, and is 0 if a majority is connected
+     */
+    public record Awaited(List<NodeId> nodes, int needed) {
+        static Awaited of(Collection<NodeId> missing, int needed, List<StoreReplica> replicas) {
+            TreeSet<NodeId> nodes = new TreeSet<>(missing);
+            for (StoreReplica each : replicas) if (each.state() != State.AWAY) nodes.remove(each.node());
+            return new Awaited(List.copyOf(nodes), Math.max(0, needed));
+        }
+    }
+
+    private record Problem(String text, Optional<Awaited> awaited) {}
+
     private static final String CONTINUE = "run 'quorate store continue' on the node with the highest version";
     private static final String START_OR_CONTINUE =
             "; start these nodes, or if their data is lost for good, " + CONTINUE;
@@ -37,17 +60,19 @@ public record ReplicaStatus(
         boolean isWritable = session != null && session.isServing() && replica.requests.isAllowed();
         UUID store = session == null ? replica.log.store() : session.store();
         List<StoreReplica> replicas = replicas(replica, session);
+        Problem problem = isWritable ? new Problem("", Optional.empty()) : problem(replica, session, replicas, names);
         return new ReplicaStatus(
                 store,
                 isWritable,
-                isWritable ? "" : problem(replica, session, replicas, names),
+                problem.text(),
                 replicas,
-                session == null ? Optional.empty() : session.sequencer());
+                session == null ? Optional.empty() : session.sequencer(),
+                problem.awaited());
     }
 
     private static List<StoreReplica> replicas(Replica replica, @Nullable ViewSession session) {
         Agreement agreement = session == null ? null : session.agreement();
-        SortedMap<UUID, NodeId> voters = voters(replica, agreement);
+        SortedMap<UUID, NodeId> voters = electorate(replica, agreement).voters();
         List<StoreReplica> all = new ArrayList<>();
         SortedMap<UUID, NodeId> absent = new TreeMap<>(voters);
         if (agreement != null)
@@ -71,33 +96,71 @@ public record ReplicaStatus(
         return agreement.isInStep(replica) ? State.CURRENT : State.CATCHING_UP;
     }
 
-    private static String problem(
+    private static Problem problem(
             Replica replica,
             @Nullable ViewSession session,
             List<StoreReplica> replicas,
             Function<Collection<NodeId>, String> names) {
         if (session == null)
-            return replica.log.isBusy()
-                    ? "this node's disk is full or too slow"
-                    : "this node is not connected to the other replicas";
+            return new Problem(
+                    replica.log.isBusy()
+                            ? "this node's disk is full or too slow"
+                            : "this node is not connected to the other replicas",
+                    Optional.empty());
+        String other = otherProblem(replica, session, names);
+        if (!other.isEmpty()) return new Problem(other, Optional.empty());
+        Collection<NodeId> awaited = session.doubts().awaited();
+        if (session.doubts().waiting().isEmpty() || awaited.isEmpty())
+            return withoutMajority(replica, session, replicas, names);
+        return new Problem(
+                inDoubt(replica, session, names), Optional.of(Awaited.of(awaited, awaited.size(), replicas)));
+    }
+
+    /** Returns a problem that missing replicas do not explain; empty if there is none. */
+    private static String otherProblem(
+            Replica replica, ViewSession session, Function<Collection<NodeId>, String> names) {
         if (!session.problem().isEmpty()) return session.problem();
         if (session.store().equals(DurableState.NO_STORE)) return withoutStore(replica, session, names);
         if (session.isServing()) return "this node is not quorate; see 'quorate quorum explain'";
         if (session.agreement().isStarted()) return "this node receives what it has missed";
-        if (!session.otherStore().isEmpty()) return session.otherStore();
-        if (!session.doubts().waiting().isEmpty() && !session.doubts().awaited().isEmpty())
-            return inDoubt(replica, session, names);
+        return session.otherStore();
+    }
+
+    private static Problem withoutMajority(
+            Replica replica,
+            ViewSession session,
+            List<StoreReplica> replicas,
+            Function<Collection<NodeId>, String> names) {
         List<NodeId> away = replicas.stream()
                 .filter(each -> each.isVoter() && each.state() == State.AWAY)
                 .map(StoreReplica::node)
                 .toList();
+        if (away.isEmpty()) return new Problem("the replicas are still comparing their logs", Optional.empty());
+        Electorate electorate = electorate(replica, session.agreement());
+        Awaited awaited = awaited(electorate.voters(), session, replicas);
+        if (electorate.isChanging()) {
+            Awaited former = awaited(electorate.former(), session, replicas);
+            if (former.needed() > awaited.needed()) awaited = former;
+        }
+        return new Problem(missing(away, replicas, names), Optional.of(awaited));
+    }
+
+    private static Awaited awaited(SortedMap<UUID, NodeId> voters, ViewSession session, List<StoreReplica> replicas) {
+        SortedMap<UUID, NodeId> absent = new TreeMap<>(voters);
+        absent.keySet().removeAll(session.agreement().senders().keySet());
+        absent.keySet().removeAll(session.doubts().waiting().keySet());
+        int connected = voters.size() - absent.size();
+        return Awaited.of(absent.values(), voters.size() / 2 + 1 - connected, replicas);
+    }
+
+    private static String missing(
+            List<NodeId> away, List<StoreReplica> replicas, Function<Collection<NodeId>, String> names) {
         List<NodeId> replaced = replicas.stream()
                 .filter(each -> !each.isVoter() && away.contains(each.node()))
                 .map(StoreReplica::node)
                 .toList();
         List<NodeId> missing =
                 away.stream().filter(each -> !replaced.contains(each)).toList();
-        if (away.isEmpty()) return "the replicas are still comparing their logs";
         if (replaced.isEmpty())
             return "no majority of the replicas is connected; those of " + names.apply(away) + " are missing"
                     + START_OR_CONTINUE;
@@ -108,16 +171,15 @@ public record ReplicaStatus(
     }
 
     /** Before an epoch, the voters are those of the newest log, which need not be that of this replica. */
-    private static SortedMap<UUID, NodeId> voters(Replica replica, @Nullable Agreement agreement) {
-        if (agreement == null) return replica.electorate().voters();
-        if (agreement.isStarted()) return agreement.electorate().voters();
+    private static Electorate electorate(Replica replica, @Nullable Agreement agreement) {
+        if (agreement == null) return replica.electorate();
+        if (agreement.isStarted()) return agreement.electorate();
         LogEnd own = new LogEnd(replica.log.epoch(), replica.log.length());
         return agreement.reports().values().stream()
                 .filter(report -> report.end().compareTo(own) > 0)
                 .max(agreement::compare)
                 .map(ReplicaMessage.Report::electorate)
-                .orElseGet(replica::electorate)
-                .voters();
+                .orElseGet(replica::electorate);
     }
 
     private static String withoutStore(

@@ -179,6 +179,13 @@ class FormationEngineTest {
     }
 
     @Test
+    void aReplicaThatFindsAMajorityOfAReadOnlyClusterDoesNotAdviseToContinue() {
+        assertThat(waitsWith(round(readOnly(2), readOnly(3))))
+                .contains("read-only", "'quorate status'")
+                .doesNotContain("store continue", "quorate expected");
+    }
+
+    @Test
     void theLowestKeyCreatesAfterTheSameReplicasWereFoundTwice() {
         startEmpty();
         end(round(empty(1), empty(2), empty(3)));

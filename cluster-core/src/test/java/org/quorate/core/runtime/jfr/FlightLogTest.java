@@ -23,6 +23,7 @@ import jdk.jfr.consumer.RecordingFile;
 import jdk.jfr.consumer.RecordingStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.Exclusion;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.LinkStatus.Heartbeats;
@@ -62,6 +63,25 @@ class FlightLogTest {
 
     private static FlightLog log() {
         return FlightLogs.open(SELF, reader -> {});
+    }
+
+    @Test
+    void anExclusionIsRecordedWhenItBeginsChangesAndEnds(@TempDir Path folder) throws IOException {
+        Exclusion disk = Exclusion.of(NodeId.of(2), Exclusion.Cause.DISK, List.of(), "slow");
+        Exclusion pauses = Exclusion.of(SELF, Exclusion.Cause.PAUSES, List.of(), "late");
+        Exclusion waits = Exclusion.of(SELF, Exclusion.Cause.PROBATION, List.of(), "soon");
+        try (FlightLog log = log();
+                Recording recording = new Recording()) {
+            recording.start();
+            log.exclusionsChanged(List.of(disk, pauses));
+            log.exclusionsChanged(List.of(disk, waits));
+            log.exclusionsChanged(List.of(waits));
+            assertThat(stop(recording, folder))
+                    .extracting(event -> event.getInt("peer") + " " + event.getBoolean("excluded") + " "
+                            + event.getString("cause") + " " + event.getString("sentence"))
+                    .containsExactly(
+                            "2 true DISK slow", "7 true PAUSES late", "7 true PROBATION soon", "2 false DISK ");
+        }
     }
 
     @Test
@@ -140,7 +160,7 @@ class FlightLogTest {
                 .filter(each -> !Modifier.isAbstract(each.getModifiers()))
                 .map(each -> EventType.getEventType(each.asSubclass(Event.class)))
                 .toList();
-        assertThat(types).hasSize(14);
+        assertThat(types).hasSize(15);
         for (EventType type : types) {
             assertThat(type.getName()).startsWith("org.quorate.");
             assertThat(type.getLabel()).as(type.getName()).isNotBlank();
