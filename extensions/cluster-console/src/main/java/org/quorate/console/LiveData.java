@@ -223,6 +223,8 @@ final class LiveData implements AutoCloseable {
                 Overview.band(report),
                 links,
                 status.exits(),
+                status.exclusions(),
+                status.quorum().isWithinReach(),
                 report.services(),
                 report.store().reason(),
                 report.store().lacksMajority(),

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.quorate.ClusterStatus;
+import org.quorate.Exclusion;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
@@ -15,6 +16,7 @@ import org.quorate.Quorum;
 import org.quorate.QuorumExplanation;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.report.ExclusionReports;
 import org.quorate.agent.report.NodeReport;
 import org.quorate.agent.report.StoreHealth;
 import org.quorate.spi.QuorumState;
@@ -46,7 +48,10 @@ final class Overview {
                 .allMatch(each -> each.since().isEmpty());
         boolean hasJustStarted = !status.peers().isEmpty()
                 && status.peers().stream().allMatch(peer -> peer.age().compareTo(LOOKING) < 0);
-        return hasLostNobody && hasJustStarted ? "looking" : "no-quorum";
+        boolean isLeftOut = ExclusionReports.of(status, status.self().id())
+                .filter(own -> own.cause() != Exclusion.Cause.PROBATION)
+                .isPresent();
+        return hasLostNobody && hasJustStarted && !isLeftOut ? "looking" : "no-quorum";
     }
 
     JsonObject json() {
@@ -122,7 +127,11 @@ final class Overview {
 
     private List<JsonObject> notes() {
         List<JsonObject> notes = new ArrayList<>();
-        for (MissingNode each : explanation.missing()) notes.add(missing(each));
+        for (Exclusion each : status.exclusions())
+            notes.add(note(severity(each), title(status, each), each.message())
+                    .put("nodeId", each.node().value()));
+        for (MissingNode each : explanation.missing())
+            if (ExclusionReports.of(status, each.node().id()).isEmpty()) notes.add(missing(each));
         notes.addAll(WorkNotes.notes(report));
         for (LinkStatus link : status.links())
             if (link.diagnosis().kind().isTrouble())
@@ -132,6 +141,16 @@ final class Overview {
             notes.add(
                     note(Severity.WARN, "Packets are not authenticated", "anybody on the network can pose as a node"));
         return notes;
+    }
+
+    static Severity severity(Exclusion exclusion) {
+        return exclusion.cause() == Exclusion.Cause.PROBATION ? Severity.WARN : Severity.FAULT;
+    }
+
+    static String title(ClusterStatus status, Exclusion exclusion) {
+        return ExclusionReports.name(status, exclusion)
+                + (exclusion.node().equals(status.self().id()) ? " (this node)" : "")
+                + (exclusion.cause() == Exclusion.Cause.PROBATION ? " waits to be admitted" : " is left out");
     }
 
     private JsonObject missing(MissingNode missing) {
@@ -167,8 +186,13 @@ final class Overview {
 
     private List<JsonObject> remedies() {
         if (quorum.isQuorate()) return WorkNotes.isStoreDown(report) ? WorkNotes.remedies(report.store()) : List.of();
+        if (quorum.isWithinReach())
+            return List.of(note(
+                    Severity.INFO,
+                    "Remove what keeps the nodes apart",
+                    explanation.advice().orElse("")));
         List<JsonObject> steps = waysToQuorum();
-        if (report.store().lacksMajority())
+        if (report.store().lacksMajority() && !report.store().store().isWithinReach())
             steps.add(note(
                     Severity.WARN,
                     "If their data is lost for good, then let the store continue without them",

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.ClusterStatus;
+import org.quorate.Exclusion;
 import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.ServiceStatus.Service;
 import org.quorate.ServiceStatus.State;
+import org.quorate.agent.report.ExclusionReports;
 import org.quorate.agent.report.NodeReport;
 
 /** Writes to the {@link ActivityLog} what has no callback, by comparing reports. Not thread-safe. */
@@ -19,6 +21,7 @@ final class StatusActivity {
     private final ActivityLog log;
     private final Map<String, State> troubledServices = new HashMap<>();
     private Map<NodeId, Instant> exits = Map.of();
+    private Map<NodeId, Exclusion.Cause> causes = Map.of();
     private boolean wasStoreDown;
 
     StatusActivity(ActivityLog log) {
@@ -27,6 +30,7 @@ final class StatusActivity {
 
     void update(NodeReport report) {
         exits(report.cluster());
+        exclusions(report.cluster());
         store(report);
         services(report);
     }
@@ -41,6 +45,22 @@ final class StatusActivity {
                         "The process of " + each.name() + " has exited",
                         "its host reports that its port is closed");
         exits = status.exits();
+    }
+
+    /** The end of an exclusion needs no entry: the node then joins, or has exited. */
+    private void exclusions(ClusterStatus status) {
+        Map<NodeId, Exclusion.Cause> present = new HashMap<>();
+        for (Exclusion each : status.exclusions()) {
+            present.put(each.node(), each.cause());
+            if (causes.get(each.node()) != each.cause())
+                log.add(
+                        "node",
+                        Overview.severity(each),
+                        ExclusionReports.name(status, each),
+                        Overview.title(status, each),
+                        each.message());
+        }
+        causes = present;
     }
 
     private void store(NodeReport report) {

@@ -33,7 +33,7 @@ final class WorkNotes {
 
     /** Returns the ways back to a writable store for a node with quorum, the dangerous one last. */
     static List<JsonObject> remedies(StoreHealth store) {
-        if (!store.lacksMajority())
+        if (!store.lacksMajority() || store.store().isWithinReach())
             return List.of(note(Severity.INFO, "Check the store", store.remedy().orElse("")));
         String wayBack = store.wayBack();
         return List.of(

@@ -73,6 +73,7 @@ export function removeNode({ name, nodeId }) {
   const change = { title: `Remove ${name} for good`, confirm: name };
   const remove = () => previewChange({ ...change, request: route`DELETE /nodes/${name}`, force: 'Remove with force' });
   if (nodeId === state.status.nodeId) previewChange({ ...change, request: 'POST /cluster/leave' });
+  else if (state.status.store?.withinReach) remove();
   else if (nodes().length === 2 && state.status.missing.length) removeDeadPartner(name, change.title);
   else if (lacksReplicas()) continueStore(`${name} can only be removed from a writable store. `, remove);
   else remove();

@@ -5,7 +5,7 @@ import { openDialog } from './dialog.js';
 import { editAddress, editVotes, removeNode } from './edits.js';
 import { count, duration, millis, moment, percent, sentence } from './format.js';
 import { button, changeButton, facts, when } from './parts.js';
-import { isFormation, nodeName, nodes, state } from './state.js';
+import { exclusion, isFormation, nodeName, nodes, state } from './state.js';
 
 export function showNode(id) {
   const view = (close) => {
@@ -36,7 +36,7 @@ function details(node, close) {
     return html`<h3>Link ${number}: ${shown}</h3>
       ${when(link, () => linkFacts(link))}`;
   };
-  const own = { 'Node id': node.nodeId, Votes: node.votes, ...software, ...cause(gone) };
+  const own = { 'Node id': node.nodeId, Votes: node.votes, ...software, ...cause(gone, exclusion(node.nodeId)) };
   return html`${facts({ ...member?.attributes, ...own })}
     <div class="actions">
       ${when(!isFormation(), () => action('Change votes', editVotes))}
@@ -45,7 +45,8 @@ function details(node, close) {
     ${Object.entries(node.addresses).map(section)}`;
 }
 
-function cause(missing) {
+function cause(missing, excluded) {
+  if (excluded) return { 'Left out': excluded.message };
   if (!missing) return {};
   const unknown = 'cause unknown: it may be off, or cut off and still running';
   return { Missing: missing.exitedAt ? `its process exited at ${moment(missing.exitedAt)}` : unknown };

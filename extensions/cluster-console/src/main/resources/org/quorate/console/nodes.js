@@ -6,12 +6,19 @@ import { samples } from './live.js';
 import { showNode } from './node-details.js';
 import { absence, button, icon, panel, when } from './parts.js';
 import { axis, curve, lane, spark } from './plots.js';
-import { nodes, set, state } from './state.js';
+import { exclusion, nodes, set, state } from './state.js';
 
 const MAX_ROWS = 16;
 const HISTORY_MILLIS = 5000;
 const RANGES = { '5m': '5 minutes', '1h': '1 hour', '24h': '24 hours' };
 const USES = { data: 'carries data', standby: 'standby', down: 'down' };
+const CAUSES = {
+  SILENT: 'left out: silent',
+  LINKS: 'left out: broken links',
+  PAUSES: 'left out: pauses',
+  DISK: 'left out: slow disk',
+  PROBATION: 'waits to be admitted',
+};
 
 const model = { range: '1h', isUnfolded: false };
 
@@ -79,10 +86,12 @@ function nodeRow(node, history) {
   const missing = state.status.missing.find((each) => each.nodeId === nodeId);
   const { votes } = state.status.members.find((each) => each.nodeId === nodeId) ?? node;
   const place = nodeId === state.status.nodeId ? 'this node' : Object.values(addresses)[0];
-  return html`<tr class=${missing ? 'gone' : ''}>
+  const cause = CAUSES[exclusion(nodeId)?.cause];
+  return html`<tr class=${missing || cause ? 'gone' : ''}>
     <th scope="row" class="c-name"><span class="name">
       ${icon(missing ? 'gone' : 'here')}
-      <span><b>${name}</b><small>${missing ? absence(missing.since) : place}</small></span>
+      <span><b>${name}</b><small>${missing ? absence(missing.since) : place}</small>
+        ${when(cause, () => html`<small>${cause}</small>`)}</span>
     </span></th>
     <td class="c-votes">${votes}</td>
     ${linkNumbers().map((number) => html`<td class="c-link">${linkCell(node, number)}</td>`)}

@@ -46,6 +46,7 @@ export const isAdmin = () => state.session.role === 'admin';
 export const isMember = () => state.status?.state === 'MEMBER';
 /** Whether identical replicas have formed the cluster. It refuses tokens and changes of links and votes. */
 export const isFormation = () => state.status?.config?.formation;
+export const exclusion = (nodeId) => state.status.exclusions.find((each) => each.nodeId === nodeId);
 export const lacksReplicas = () => state.status.store?.lacksMajority && state.status.overview.band !== 'quorate';
 /** Whether the store has been out of order for longer than a change of the membership takes. */
 export const isLastKnown = () =>

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.quorate.ClusterManager;
+import org.quorate.Exclusion;
 import org.quorate.Member;
 import org.quorate.Readiness;
 
@@ -57,6 +58,9 @@ final class NodeHealth {
         details.put("node", node.self().name());
         details.put("members", names(node.view().members()));
         details.put("missing", names(node.quorum().missing()));
+        details.put(
+                "exclusions",
+                node.quorum().exclusions().stream().map(NodeHealth::details).toList());
         if (closed.isDone()) return new Report("DOWN", details);
         if (readiness.isReady()) return new Report("UP", details);
         return new Report(requiresQuorum && !node.isQuorate() ? "OUT_OF_SERVICE" : "UNKNOWN", details);
@@ -70,6 +74,14 @@ final class NodeHealth {
                                         : failure)
                                 .getMessage())
                 .getNow("the node has stopped");
+    }
+
+    static Map<String, Object> details(Exclusion exclusion) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("nodeId", exclusion.node().value());
+        details.put("cause", exclusion.cause().name());
+        details.put("message", exclusion.message());
+        return details;
     }
 
     private static List<String> names(List<Member> members) {

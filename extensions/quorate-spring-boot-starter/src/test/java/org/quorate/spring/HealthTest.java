@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.ClusterException;
 import org.quorate.ClusterManager;
+import org.quorate.Exclusion;
+import org.quorate.NodeId;
 import org.quorate.testing.TestCluster;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -63,10 +65,16 @@ class HealthTest {
             assertThat(health(context).getDetails())
                     .containsEntry("members", List.of("node-3"))
                     .containsEntry("missing", List.of("node-1", "node-2"))
-                    .containsKey("message");
+                    .containsKeys("message", "exclusions");
             assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
             assertThat(liveness(context)).isEqualTo(LivenessState.CORRECT);
         });
+    }
+
+    @Test
+    void anExclusionIsShownAsPlainValues() {
+        assertThat(NodeHealth.details(Exclusion.of(NodeId.of(2), Exclusion.Cause.DISK, List.of(), "Too slow.")))
+                .hasToString("{nodeId=2, cause=DISK, message=Too slow.}");
     }
 
     @Test

@@ -79,9 +79,7 @@ public final class AgentCommands {
         all.put("nodes", report(StatusJson::nodes, StatusText::nodes));
         all.put("members", report(StatusJson::members, s -> StatusText.members(s, ZoneId.systemDefault())));
         all.put("links", report(StatusJson::links, LinksText::of));
-        all.put(
-                "explain",
-                report(StatusJson::explanation, s -> s.quorum().explanation().text()));
+        all.put("explain", report(StatusJson::explanation, StatusText::explanation));
         all.put("qdevice status", report(StatusJson::device, StatusText::device));
         all.put("attributes", AgentCommands::attributes);
         all.put(

@@ -27,6 +27,7 @@ import org.quorate.ClusterStatus;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.LinksText;
 import org.quorate.agent.report.NodeReport;
+import org.quorate.agent.report.StatusText;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.agent.socket.AdminRequest;
 import org.quorate.agent.socket.Failures;
@@ -107,7 +108,7 @@ public final class SupportBundle {
         files.put("status.txt", report.text(ZoneOffset.UTC));
         files.put("status.json", report.json() + "\n");
         files.put("links.txt", LinksText.of(status));
-        files.put("quorum.txt", status.quorum().explanation().text());
+        files.put("quorum.txt", StatusText.explanation(status));
         return this;
     }
 

@@ -68,6 +68,7 @@ public final class StatusJson {
                 .putAll(whyNot(status))
                 .put("members", memberList(status))
                 .put("missing", missingList(status))
+                .put("exclusions", ExclusionReports.json(status))
                 .put("links", linkList(status))
                 .put("counters", counters)
                 .put("peers", peerList(status))
@@ -107,6 +108,7 @@ public final class StatusJson {
                 .putNull("quorum")
                 .put("members", List.of())
                 .put("missing", List.of())
+                .put("exclusions", List.of())
                 .put("links", List.of())
                 .put("counters", new JsonObject())
                 .put("peers", List.of())
@@ -131,7 +133,8 @@ public final class StatusJson {
                 .put("reason", status.quorum().state().message())
                 .putAll(whyNot(status))
                 .put("members", memberList(status))
-                .put("missing", missingList(status));
+                .put("missing", missingList(status))
+                .put("exclusions", ExclusionReports.json(status));
     }
 
     /** Returns the links, the peers and the numbers of dropped packets by reason. */
@@ -281,7 +284,8 @@ public final class StatusJson {
                                         .map(MissingNode::node)
                                         .filter(node -> node.votes() > 0)
                                         .toList()))
-                        .put("advice", found.advice().get()));
+                        .put("advice", found.advice().get())
+                        .put("withinReach", status.quorum().isWithinReach()));
     }
 
     /** Returns why the node is quorate or not. */
@@ -292,6 +296,7 @@ public final class StatusJson {
                 .put("reason", found.reason())
                 .put("basis", found.basis().name())
                 .put("missing", missingList(status))
+                .put("exclusions", ExclusionReports.json(status))
                 .put("votesToSpare", found.votesToSpare())
                 .putAll(whyNot(status))
                 .put("warnings", found.warnings());

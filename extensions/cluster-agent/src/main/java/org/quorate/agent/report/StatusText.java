@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.quorate.ClusterStatus;
+import org.quorate.Exclusion;
 import org.quorate.LinkStatus;
 import org.quorate.Member;
 import org.quorate.QuorumDeviceStatus;
@@ -61,6 +62,7 @@ public final class StatusText {
         if (status.self().version().isPresent()) field(out, "Software:", versions(status));
         for (LinkStatus link : status.links())
             if (hasNoAddress(link, status)) field(out, "No address:", link.message());
+        for (Exclusion each : status.exclusions()) field(out, "Left out:", ExclusionReports.line(status, each));
         for (Map.Entry<String, String> each : more) field(out, each.getKey(), Printable.line(each.getValue()));
         out.append('\n');
 
@@ -143,7 +145,13 @@ public final class StatusText {
                             .orElse("never seen"),
                     address(missing.node()),
                     missing.node().name());
-        return "Ring ID: " + status.view().id() + "\n" + status.quorum().message() + "\n\n" + table;
+        return "Ring ID: " + status.view().id() + "\n" + status.quorum().message() + "\n"
+                + ExclusionReports.text(status) + "\n" + table;
+    }
+
+    /** Returns why the node is quorate or not, and which nodes are left out. */
+    public static String explanation(ClusterStatus status) {
+        return status.quorum().explanation().text() + ExclusionReports.text(status);
     }
 
     /** Returns this node's connection to the quorum device. */

@@ -75,6 +75,7 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
     public Optional<String> remedy() {
         if (store.isWritable()) return Optional.empty();
         boolean isQuorate = cluster.quorum().isQuorate();
+        if (store.isWithinReach()) return Optional.of(withinReach());
         if (lacksMajority())
             return Optional.of(wayBack() + "; if their data is lost for good, "
                     + (isQuorate ? "" : "restore quorum and ")
@@ -89,6 +90,13 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
                 isQuorate
                         ? "if this lasts, see 'quorate store status' and the log of this node"
                         : "restore quorum; see 'quorate quorum explain'");
+    }
+
+    /** Enough replicas run, so nothing has to be started or given up. */
+    private String withinReach() {
+        if (ExclusionReports.of(cluster, cluster.self().id()).isPresent())
+            return "nothing is lost: this node returns by itself once the reason for leaving it out is gone";
+        return "nothing is lost; if this lasts, check the links, disks and logs of " + awayNames();
     }
 
     /** Returns the state in a few words. */
@@ -116,6 +124,7 @@ public record StoreHealth(StoreStatus store, ClusterStatus cluster, boolean isRe
                 .put("version", store.version())
                 .putTime("readOnlySince", store.readOnlySince())
                 .put("lacksMajority", lacksMajority())
+                .put("withinReach", store.isWithinReach())
                 .put("message", store.message())
                 .putText("remedy", remedy());
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterStatus;
+import org.quorate.Exclusion;
 import org.quorate.LinkDiagnosis;
 import org.quorate.LinkDiagnosis.Kind;
 import org.quorate.LinkStatus;
@@ -25,6 +26,7 @@ import org.quorate.NodeId;
 import org.quorate.PeerStatus;
 import org.quorate.QuorumExplanation.MissingNode;
 import org.quorate.RingId;
+import org.quorate.core.runtime.status.Reach;
 import org.quorate.core.runtime.status.Snapshots.MemberSnapshot;
 import org.quorate.core.runtime.status.Snapshots.QuorumSnapshot;
 import org.quorate.core.runtime.status.Snapshots.StatusSnapshot;
@@ -242,6 +244,33 @@ public final class Samples {
                 ClusterConfig.builder("orchard")
                         .node(NodeConfig.of(1, "apple", "apple.garden"))
                         .build());
+    }
+
+    /** Node 2 alone of three, because its link to node 10 is broken; node 1 has a slow disk. */
+    static ClusterStatus leftOut() {
+        ClusterStatus alone = inquorate();
+        Exclusion disk = Exclusion.of(ONE, Exclusion.Cause.DISK, List.of(), "Node 1 needs 4.0 s\nfor a write.");
+        Exclusion own = Exclusion.of(TWO, Exclusion.Cause.LINKS, List.of(TEN), "Node 2 cannot reach node 10.");
+        QuorumSnapshot decision = new QuorumSnapshot(
+                alone.quorum().state(),
+                alone.quorum().explanation().missing(),
+                3,
+                List.of(),
+                new Reach(Set.of(TWO), Set.of(ONE), List.of(disk, own), Optional.of(own)));
+        return new StatusSnapshot(
+                DATE,
+                "orchard",
+                2,
+                "knet",
+                false,
+                "corosync_votequorum",
+                alone.self(),
+                alone.view(),
+                decision,
+                List.of(),
+                List.of(),
+                Map.of(),
+                CONFIG);
     }
 
     /** Node 2 alone of three. */
