@@ -32,7 +32,9 @@ import java.util.concurrent.CompletableFuture;
  * has no entries until it has received them, which {@link ClusterManager#whenReady} waits for.
  *
  * <p><b>Groups.</b> If a node has seen a change and then sends a group message or request, each receiver whose store is
- * writable has that change when it gets the message. The reverse is not promised: a change can overtake an earlier
+ * writable at that moment has that change when it gets the message. The store is read-only for a moment after each
+ * change of the membership, also on healthy nodes. So send the version, and call {@link #latest} if the receiver's is
+ * lower. The reverse is not promised: a change can overtake an earlier
  * message, unless the cluster keeps {@linkplain ClusterManager.Builder#storeOnRing the store on the ring}.
  *
  * <p><b>Values below {@link #EPHEMERAL}</b> disappear when the node that wrote them stops, fails or is cut off. So they

@@ -100,6 +100,49 @@ class DirectPathTest {
         assertThat(transcript(2, () -> writeAndRead(node(2), 20))).isEqualTo(one);
     }
 
+    @Test
+    void aMessageBringsTheChangeThatItsReceiverHasMissed() {
+        long position = writeWithoutNode3();
+
+        tellNode3();
+
+        assertThat(node(3).isServing()).isTrue();
+        assertThat(node(3).engine.applied()).isEqualTo(position);
+    }
+
+    /** So a status from shortly before or after a message does not tell whether the promise applies to it. */
+    @Test
+    void aMessageThatOpensANewViewMayComeFirstButThenTheReceiverDoesNotServe() {
+        long position = writeWithoutNode3();
+        assertThat(node(3).isServing()).isTrue();
+        world.form(world.nodes);
+
+        tellNode3();
+
+        assertThat(node(3).engine.applied()).isLessThan(position);
+        assertThat(node(3).isServing()).isFalse();
+        for (int hop = 0; hop < 100 && !node(3).isServing(); hop++) world.run(HOP_NANOS, null);
+        assertThat(node(3).isServing()).isTrue();
+        assertThat(node(3).engine.applied()).isGreaterThan(position);
+    }
+
+    /** Returns the position of a change that node 2 has applied, and of which node 3 knows nothing. */
+    private long writeWithoutNode3() {
+        start(3);
+        node(2).submit(SECOND);
+        world.run(3 * HOP_NANOS, node(3));
+        assertThat(world.network.take(node(3))).isNotEmpty();
+        assertThat(node(2).engine.applied()).isGreaterThan(node(3).engine.applied());
+        return node(2).engine.applied();
+    }
+
+    /** Node 2 sends a message of the application, and node 3 delivers the ring's messages up to that one. */
+    private void tellNode3() {
+        node(2).tellOthers();
+        while (!node(2).outbox.isEmpty()) world.send(node(2));
+        while (node(3).delivered < node(3).ring.order.size()) world.deliver(node(3));
+    }
+
     private static void writeAndRead(SimulatedReplica node, int times) {
         for (int i = 0; i < times; i++) {
             node.submit(SECOND);
