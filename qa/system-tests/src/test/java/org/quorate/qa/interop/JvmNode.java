@@ -31,13 +31,21 @@ public final class JvmNode {
     private final List<String> further;
     private final Path dataDir;
     private final boolean ofDirectory;
+    private final List<String> launcher;
     private HostProcess process;
 
     private JvmNode(CorosyncCluster cluster, int host, Class<?> main, String... further) {
-        this(cluster, host, main, false, further);
+        this(cluster, host, List.of(), main, false, further);
     }
 
-    private JvmNode(CorosyncCluster cluster, int host, Class<?> main, boolean ofDirectory, String... further) {
+    private JvmNode(
+            CorosyncCluster cluster,
+            int host,
+            List<String> launcher,
+            Class<?> main,
+            boolean ofDirectory,
+            String... further) {
+        this.launcher = launcher;
         this.cluster = cluster;
         this.ofDirectory = ofDirectory;
         this.host = host;
@@ -54,7 +62,7 @@ public final class JvmNode {
 
     /** Starts the agent of the node whose cluster is in the host's folder {@code data}; does not wait for it. */
     static JvmNode ofDirectory(CorosyncCluster cluster, int host) {
-        return new JvmNode(cluster, host, Main.class, true);
+        return new JvmNode(cluster, host, List.of(), Main.class, true);
     }
 
     /** Runs the command line on a host. */
@@ -81,6 +89,12 @@ public final class JvmNode {
         return new JvmNode(cluster, host, main, further);
     }
 
+    /** The same, with the words of {@code launcher} before the command of each process. */
+    static JvmNode withLauncher(
+            CorosyncCluster cluster, int host, List<String> launcher, Class<?> main, String... further) {
+        return new JvmNode(cluster, host, launcher, main, false, further);
+    }
+
     /** Starts it again after its end, with the same folder. */
     public void restart() {
         if (process.alive()) throw new IllegalStateException("the agent of host " + host + " runs");
@@ -98,6 +112,7 @@ public final class JvmNode {
                                 ? List.of("agent", "--conf", conf, "--data-dir", dataDir.toString())
                                 : List.of(conf, dataDir.toString()));
         command.addAll(further);
+        command.addAll(0, launcher);
         return cluster.spawn(host, cluster.hostFolder(host).resolve("agent.log"), command.toArray(String[]::new));
     }
 

@@ -57,12 +57,13 @@ public final class LockChaosAgent {
         TrafficAgent.haltOnUncaughtException();
         CompletableFuture<ClusterManager> node = new CompletableFuture<>();
         Thread serving = TrafficAgent.serve(Path.of(args[0]), Path.of(args[1]), node);
-        for (String lock : LOCKS) {
-            LockChaosAgent client =
-                    new LockChaosAgent(node.join(), lock, Path.of(args[2]), Boolean.parseBoolean(args[3]));
-            new Thread(client::run, "client-" + lock).start();
-        }
+        startClients(node.join(), Path.of(args[2]), Boolean.parseBoolean(args[3]));
         serving.join();
+    }
+
+    static void startClients(ClusterManager node, Path shared, boolean checksTokens) {
+        for (String lock : LOCKS)
+            new Thread(new LockChaosAgent(node, lock, shared, checksTokens)::run, "client-" + lock).start();
     }
 
     private void run() {

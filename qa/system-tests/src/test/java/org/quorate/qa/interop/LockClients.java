@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,19 +26,20 @@ final class LockClients {
 
     /** Starts the agents, which log to the empty directory {@code shared}. */
     LockClients(CorosyncCluster cluster, Path shared, boolean checksTokens) throws IOException {
+        this(
+                cluster,
+                shared,
+                host -> JvmNode.withProgram(
+                        cluster, host, LockChaosAgent.class, shared.toString(), Boolean.toString(checksTokens)));
+    }
+
+    /** The same for other agents that have those clients. */
+    LockClients(CorosyncCluster cluster, Path shared, IntFunction<JvmNode> start) throws IOException {
         this.cluster = cluster;
         this.shared = shared;
         for (String lock : LockChaosAgent.LOCKS) Files.createFile(shared.resolve(lock));
         for (int host = 1; host <= cluster.layout().hosts(); host++)
-            if (!cluster.layout().daemons().contains(host))
-                agents.put(
-                        host,
-                        JvmNode.withProgram(
-                                cluster,
-                                host,
-                                LockChaosAgent.class,
-                                shared.toString(),
-                                Boolean.toString(checksTokens)));
+            if (!cluster.layout().daemons().contains(host)) agents.put(host, start.apply(host));
     }
 
     Map<Integer, JvmNode> agents() {

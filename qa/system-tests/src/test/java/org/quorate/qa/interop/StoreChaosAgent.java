@@ -37,6 +37,10 @@ import org.quorate.interop.CorosyncCluster;
  * <p>Arguments: CONF DATADIR LOG FINISH STATE REPLICAS.
  */
 public final class StoreChaosAgent {
+    /** While a file of this name is beside FINISH, one value in a hundred has almost 1 MB. */
+    static final String LARGE = "large";
+
+    private static final int LARGE_VALUE = Transaction.MAX_VALUE_BYTES - 100;
     private static final int CLIENTS = 4;
     private static final int ENTRIES = 5;
     private static final int LONGEST_PAUSE_MILLIS = 50;
@@ -45,14 +49,17 @@ public final class StoreChaosAgent {
 
     private static final Duration SHORT = Duration.ofMillis(300);
 
+    private final String process;
     private final ClusterStore store;
     private final FileOutputStream log;
     private final Path finish;
 
-    private StoreChaosAgent(ClusterStore store, FileOutputStream log, Path finish) {
-        this.store = store;
-        this.log = log;
+    StoreChaosAgent(ClusterManager node, Path log, Path finish) throws IOException {
+        this.process = node.self().id() + "." + System.nanoTime();
+        this.store = node.store();
+        this.log = new FileOutputStream(log.toFile(), true);
         this.finish = finish;
+        log(""); // a killed process may have written half a line
     }
 
     /** Starts it with the files {@code history} and {@code state} in the host's directory. */
@@ -73,22 +80,23 @@ public final class StoreChaosAgent {
         TrafficAgent.haltOnUncaughtException();
         CompletableFuture<ClusterManager> starting = new CompletableFuture<>();
         Thread serving = TrafficAgent.serve(Path.of(args[0]), Path.of(args[1]), starting);
-        ClusterManager node = starting.join();
-        ClusterStore store = node.store();
-        StoreChaosAgent agent = new StoreChaosAgent(store, new FileOutputStream(args[2], true), Path.of(args[3]));
-        agent.log(""); // a killed process may have written half a line
-        store.watch("", agent::changed);
-        String process = node.self().id() + "." + System.nanoTime();
+        new StoreChaosAgent(starting.join(), Path.of(args[2]), Path.of(args[3]))
+                .serve(serving, Path.of(args[4]), Integer.parseInt(args[5]));
+    }
+
+    /** Runs the clients, and then writes the state as long as the thread {@code serving} lives. */
+    void serve(Thread serving, Path stateFile, int replicas) throws InterruptedException, IOException {
+        store.watch("", this::changed);
         List<Thread> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             String name = process + "." + i;
-            clients.add(new Thread(() -> agent.run(name), "client-" + i));
+            clients.add(new Thread(() -> run(name), "client-" + i));
         }
         clients.forEach(Thread::start);
         for (Thread client : clients) client.join();
         while (serving.isAlive()) {
-            String state = agent.state(Integer.parseInt(args[5]));
-            if (!state.isEmpty()) Files.writeString(Path.of(args[4]), state);
+            String state = state(replicas);
+            if (!state.isEmpty()) Files.writeString(stateFile, state);
             Await.pass(Duration.ofMillis(100));
         }
     }
@@ -102,6 +110,7 @@ public final class StoreChaosAgent {
                 if (!read(patient).isEmpty() && hadSequencer && hasSequencer(store)) log("direct read");
             } else {
                 int padding = random.nextInt(10) == 0 ? random.nextInt(LONGEST_VALUE) : 0;
+                if (random.nextInt(100) == 0 && Files.exists(finish.resolveSibling(LARGE))) padding = LARGE_VALUE;
                 String path = "e" + random.nextInt(ENTRIES);
                 boolean isDone = change(patient, name + "." + number, padding, path, random.nextBoolean());
                 if (isDone && hadSequencer && hasSequencer(store)) log("direct change");
@@ -168,14 +177,16 @@ public final class StoreChaosAgent {
         log("seen -1 " + System.nanoTime() + " " + change.version() + " " + entries);
     }
 
+    /** Leaves out the entries of other clients. */
     private static String text(Stream<StoreEntry> entries) {
-        return entries.map(entry -> entry.path() + "=" + entry.version() + ":"
+        return entries.filter(entry -> entry.path().matches("e[0-9]+"))
+                .map(entry -> entry.path() + "=" + entry.version() + ":"
                         + entry.text().strip())
                 .collect(Collectors.joining(" "));
     }
 
     /** Writes a line at once, so that it survives the end of the process. */
-    private synchronized void log(String line) {
+    synchronized void log(String line) {
         try {
             log.write((line + " .\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -110,7 +110,7 @@ class StoreChaosTest {
     }
 
     /** Waits until the load has ended, and all replicas are current and have the same entries. */
-    private static void awaitSameState(CorosyncCluster cluster) {
+    static void awaitSameState(CorosyncCluster cluster) {
         Duration took = Await.until(TOGETHER, "all replicas are equal", () -> cluster.report(60), () -> {
             List<String> states = files(cluster, "state").distinct().toList();
             return states.size() == 1 && !states.get(0).isEmpty();
@@ -119,8 +119,8 @@ class StoreChaosTest {
     }
 
     /** Returns the content of a file of each host; an empty text if there is none. */
-    private static Stream<String> files(CorosyncCluster cluster, String name) {
-        return IntStream.rangeClosed(1, HOSTS)
+    static Stream<String> files(CorosyncCluster cluster, String name) {
+        return IntStream.rangeClosed(1, cluster.layout().hosts())
                 .mapToObj(host -> cluster.hostFolder(host).resolve(name))
                 .map(file -> {
                     try {

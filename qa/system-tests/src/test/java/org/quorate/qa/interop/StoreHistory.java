@@ -77,6 +77,13 @@ final class StoreHistory {
 
     /** Checks the lines of all logs, one log after the other. */
     static StoreHistory of(Stream<String> lines) {
+        StoreHistory history = besideOtherChanges(lines);
+        history.checkCount();
+        return history;
+    }
+
+    /** The same if versions are also made by changes that are in no log, such as those of locks. */
+    static StoreHistory besideOtherChanges(Stream<String> lines) {
         StoreHistory history = new StoreHistory();
         lines.filter(line -> line.endsWith(" ."))
                 .forEach(
@@ -137,6 +144,10 @@ final class StoreHistory {
             else if (!failed.contains(value)) unknown++;
         });
         checkOrder();
+    }
+
+    /** Each version is the result of one change. */
+    private void checkCount() {
         long last = calls.stream().mapToLong(Call::version).max().orElse(0);
         if (last - values.size() > unknown)
             report(
