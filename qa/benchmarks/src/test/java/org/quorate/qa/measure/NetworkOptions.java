@@ -59,10 +59,7 @@ record NetworkOptions(
         Path release = Path.of(words.get("release"));
         if (words.get("sides").isEmpty() && words.get("release").isEmpty()) words.put("sides", "quorate,etcd,raft");
         List<Product> sides = names(words, "sides", Product.values());
-        if (sides.contains(Product.RELEASE)
-                && !(release.isAbsolute() && Files.isDirectory(release.resolve(NetworkSide.JARS))))
-            throw new IllegalArgumentException("release=" + release + " is not the absolute path of a checkout with "
-                    + NetworkSide.JARS + "; build it with 'mvn -Plauncher -pl examples -am package'");
+        if (sides.contains(Product.RELEASE)) checkRelease(release);
         return new NetworkOptions(
                 sides,
                 names(words, "cases", Case.values()),
@@ -76,7 +73,13 @@ record NetworkOptions(
                 jvm);
     }
 
-    private static <E extends Enum<E>> List<E> names(Map<String, String> words, String option, E[] all) {
+    static void checkRelease(Path release) {
+        if (!release.isAbsolute() || !Files.isDirectory(release.resolve(NetworkSide.JARS)))
+            throw new IllegalArgumentException("release=" + release + " is not the absolute path of a checkout with "
+                    + NetworkSide.JARS + "; build it with 'mvn -Plauncher -pl examples -am package'");
+    }
+
+    static <E extends Enum<E>> List<E> names(Map<String, String> words, String option, E[] all) {
         if (words.get(option).isEmpty()) return List.of(all);
         return Stream.of(words.get(option).split(",", -1))
                 .map(name -> Stream.of(all)
@@ -87,7 +90,7 @@ record NetworkOptions(
                 .toList();
     }
 
-    private static List<Integer> numbers(Map<String, String> words, String option, int least, int greatest) {
+    static List<Integer> numbers(Map<String, String> words, String option, int least, int greatest) {
         List<Integer> numbers = Stream.of(words.get(option).split(",", -1))
                 .map(text -> text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1)
                 .distinct()

@@ -92,6 +92,7 @@ final class NetworkReport {
         rows(roundTrip, "1 % loss: group message, p99 in ms", Case.LOSS, "group p99");
         rows(roundTrip, "a follower pauses for 500 ms: longest write, ms", Case.PAUSE, "longest");
         rows(roundTrip, "idle: packets per second", Case.IDLE, "rate");
+        rows(roundTrip, "idle: % of a core for each node", Case.IDLE, "processor");
     }
 
     /** Bold marks where Quorate's median is worse than that of another product. */

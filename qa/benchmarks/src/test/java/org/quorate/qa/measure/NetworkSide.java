@@ -1,8 +1,6 @@
 package org.quorate.qa.measure;
 
-import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,14 +8,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorate.interop.Await;
 import org.quorate.interop.ClusterLayout;
 import org.quorate.interop.CorosyncCluster;
 import org.quorate.interop.HostProcess;
-import org.quorate.qa.Project;
 import org.quorate.qa.interop.ControlSocket;
 import org.quorate.qa.interop.Relay;
 import org.quorate.qa.measure.node.LoadNode;
@@ -61,66 +57,26 @@ final class NetworkSide implements AutoCloseable {
     }
 
     /** Starts the nodes and waits until all are ready. */
-    void start() throws IOException, URISyntaxException {
+    void start() throws IOException {
+        NodeCommands commands = new NodeCommands(product, cluster, options.etcd(), options.release());
         network = new Relay(cluster);
         for (int host : hosts()) {
             Path directory = cluster.hostFolder(host);
-            String[] java = java(host);
+            List<String> jvm = product == Product.QUORATE ? options.jvm() : List.of();
+            String[] java = commands.java(host, jvm).toArray(String[]::new);
             ControlSocket node = new ControlSocket(
                     directory.resolve(LoadNode.SOCKET), () -> cluster.spawn(host, directory.resolve("node.log"), java));
             nodes.add(node);
             members.add(
                     product == Product.ETCD
-                            ? cluster.spawn(host, directory.resolve("etcd.log"), etcd(host))
+                            ? cluster.spawn(
+                                    host,
+                                    directory.resolve("etcd.log"),
+                                    commands.etcd(host).toArray(String[]::new))
                             : node.process());
             if (product == Product.RAFT && host == 1) node.ask("role").join(); // the others then find a coordinator
         }
         int unused = leader();
-    }
-
-    private String[] java(int host) throws URISyntaxException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Project.EXAMPLES.resolve("jvm.options"),
-                "-Xms256m",
-                "-Xmx256m",
-                "-Djava.net.preferIPv4Stack=true",
-                "-Dio.netty.machineId=02:00:00:00:00:01", // a TUN device has no hardware address
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
-        if (product == Product.QUORATE) options.jvm().forEach(each -> command.add(each.replace("%h", "" + host)));
-        Path own = Path.of(LoadNode.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        String classPath = product == Product.RELEASE
-                ? own + File.pathSeparator + options.release().resolve(JARS) + "/*"
-                : System.getProperty("java.class.path");
-        command.addAll(List.of("-cp", classPath, LoadNode.class.getName(), product.title));
-        command.addAll(List.of(cluster.hostFolder(host).toString(), "" + host));
-        hosts().forEach(each -> command.add(cluster.layout().address(each, 0)));
-        return command.toArray(String[]::new);
-    }
-
-    private String[] etcd(int host) {
-        String clients = "http://127.0.0.1:" + LoadNode.ETCD_PORT;
-        return new String[] {
-            options.etcd(),
-            "--name=h" + host,
-            "--data-dir=" + cluster.hostFolder(host).resolve("data"),
-            "--listen-client-urls=" + clients,
-            "--advertise-client-urls=" + clients,
-            "--listen-peer-urls=" + peer(host),
-            "--initial-advertise-peer-urls=" + peer(host),
-            "--initial-cluster="
-                    + hosts().stream()
-                            .map(each -> "h" + each + "=" + peer(each))
-                            .collect(Collectors.joining(","))
-        };
-    }
-
-    private String peer(int host) {
-        return "http://" + cluster.layout().address(host, 0) + ":" + (LoadNode.ETCD_PORT + 1);
     }
 
     List<Integer> hosts() {
@@ -175,6 +131,20 @@ final class NetworkSide implements AutoCloseable {
                 .sorted()
                 .toArray();
         return new StoreLoad(nanos, duration);
+    }
+
+    /** Returns the processor time of the processes that have the replicas. */
+    Duration processorTime() {
+        long nanos = 0;
+        for (HostProcess member : members) {
+            String command = "cat /proc/" + member.pid() + "/task/*/schedstat 2>/dev/null";
+            nanos += cluster.in(member.host(), "sh", "-c", command)
+                    .output()
+                    .lines()
+                    .mapToLong(line -> Long.parseLong(line.split(" ", -1)[0]))
+                    .sum();
+        }
+        return Duration.ofNanos(nanos);
     }
 
     /** Stops the process with the replica of a host for a while. */

@@ -1,6 +1,7 @@
 package org.quorate.qa.measure;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ public final class StoreOnNetwork {
         System.out.printf("%n%s; %d rounds in %.0f s%n", versions, options.rounds(), (System.nanoTime() - start) / 1e9);
     }
 
-    private static String version(String etcd) {
+    static String version(String etcd) {
         try {
             byte[] output = new ProcessBuilder(etcd, "--version")
                     .start()
@@ -134,26 +135,39 @@ public final class StoreOnNetwork {
         Await.pass(UNTIL_IDLE);
         Duration duration = IDLE.multipliedBy(options.stretch());
         for (int round = 0; round < options.rounds(); round++) {
+            List<Duration> used = sides.stream().map(NetworkSide::processorTime).toList();
             List<Long> before =
                     sides.stream().map(side -> side.network().packets()).toList();
             long ticks = busyTicks();
             Await.pass(duration);
             report.addIdleLoad(nodes, (busyTicks() - ticks) / (double) duration.toSeconds());
+            List<Long> after =
+                    sides.stream().map(side -> side.network().packets()).toList();
             for (int i = 0; i < sides.size(); i++) {
-                double packets = (double) (sides.get(i).network().packets() - before.get(i));
+                double packets = (double) (after.get(i) - before.get(i));
+                double nanos =
+                        (double) sides.get(i).processorTime().minus(used.get(i)).toNanos();
                 report.add(
                         Case.IDLE,
                         nodes,
                         roundTrip,
                         sides.get(i).product,
-                        Map.of("rate", packets / duration.toSeconds()));
+                        Map.of(
+                                "rate",
+                                packets / duration.toSeconds(),
+                                "processor",
+                                100 * nanos / duration.toNanos() / nodes));
             }
         }
     }
 
     /** Returns the hundredths of a second that the processors have spent in user, nice and system mode. */
-    private static long busyTicks() throws IOException {
-        String[] words = Files.readAllLines(Path.of("/proc/stat")).get(0).split(" +");
-        return Long.parseLong(words[1]) + Long.parseLong(words[2]) + Long.parseLong(words[3]);
+    static long busyTicks() {
+        try {
+            String[] words = Files.readAllLines(Path.of("/proc/stat")).get(0).split(" +");
+            return Long.parseLong(words[1]) + Long.parseLong(words[2]) + Long.parseLong(words[3]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

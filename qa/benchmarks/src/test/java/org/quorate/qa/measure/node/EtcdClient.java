@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.quorate.qa.measure.node.LoadNode.Role;
@@ -30,6 +31,8 @@ public final class EtcdClient implements Closeable {
     private static final int END_STREAM = 1;
     private static final int ACK = 1;
     private static final int END_HEADERS = 4;
+    private static final int INITIAL_WINDOW_SIZE = 4;
+    private static final int FRAME_BYTES = 16_384;
     private static final int PREFIX_BYTES = 5;
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final long LEASE_SECONDS = 86_400;
@@ -37,7 +40,11 @@ public final class EtcdClient implements Closeable {
     private final Socket socket;
     private final DataInputStream in;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
     private int stream = -1;
+    private int windowBytes = 65_535;
+    /** What the present call has used of its window. */
+    private int streamBytes;
 
     public EtcdClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -89,32 +96,56 @@ public final class EtcdClient implements Closeable {
         frame(HEADERS, END_HEADERS, stream, headers(method));
         byte[] request = message(fields);
         ByteBuffer body = ByteBuffer.allocate(PREFIX_BYTES + request.length);
-        frame(
-                DATA,
-                END_STREAM,
-                stream,
-                body.put((byte) 0).putInt(request.length).put(request).array());
-        out.writeTo(socket.getOutputStream());
-        out.reset();
-        byte[] answer = receive(method);
-        if (answer.length < PREFIX_BYTES) throw new IOException(method + " has failed");
-        return fields(ByteBuffer.wrap(answer).position(PREFIX_BYTES));
+        streamBytes = 0;
+        answer.reset();
+        send(method, body.put((byte) 0).putInt(request.length).put(request).array());
+        while (receive(method)) {}
+        if (answer.size() < PREFIX_BYTES) throw new IOException(method + " has failed");
+        return fields(ByteBuffer.wrap(answer.toByteArray()).position(PREFIX_BYTES));
     }
 
-    private byte[] receive(String method) throws IOException {
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        while (true) {
-            int lengthAndType = in.readInt();
-            int type = lengthAndType & 0xff;
-            int flags = in.readByte();
-            boolean isMine = in.readInt() == stream;
-            byte[] payload = in.readNBytes(lengthAndType >>> 8);
-            if (type == SETTINGS && flags != ACK) frame(SETTINGS, ACK, 0, new byte[0]);
-            else if (type == PING && flags != ACK) frame(PING, ACK, 0, payload); // leaves with the next call
-            else if (type == DATA && isMine) answer.writeBytes(payload);
-            else if (type == GO_AWAY || (type == RESET && isMine)) throw new IOException(method + " was refused");
-            else if (type == HEADERS && isMine && (flags & END_STREAM) != 0) return answer.toByteArray();
+    /** Keeps to the window of the stream. The server does not enforce that of the connection. */
+    private void send(String method, byte[] body) throws IOException {
+        for (int from = 0; from < body.length; from += FRAME_BYTES) {
+            int to = Math.min(body.length, from + FRAME_BYTES);
+            while (streamBytes + to - from > windowBytes) {
+                flush();
+                if (!receive(method)) throw new IOException(method + " has failed");
+            }
+            frame(DATA, to == body.length ? END_STREAM : 0, stream, Arrays.copyOfRange(body, from, to));
+            streamBytes += to - from;
         }
+        flush();
+    }
+
+    private void flush() throws IOException {
+        out.writeTo(socket.getOutputStream());
+        out.reset();
+    }
+
+    /** Reads one frame. Returns false if it ends the call. */
+    private boolean receive(String method) throws IOException {
+        int lengthAndType = in.readInt();
+        int type = lengthAndType & 0xff;
+        int flags = in.readByte();
+        boolean isMine = in.readInt() == stream;
+        byte[] payload = in.readNBytes(lengthAndType >>> 8);
+        if (type == SETTINGS && flags != ACK) settings(ByteBuffer.wrap(payload));
+        else if (type == PING && flags != ACK) frame(PING, ACK, 0, payload); // leaves with the next call
+        else if (type == DATA && isMine) answer.writeBytes(payload);
+        else if (type == WINDOW_UPDATE && isMine)
+            streamBytes -= ByteBuffer.wrap(payload).getInt();
+        else if (type == GO_AWAY || (type == RESET && isMine)) throw new IOException(method + " was refused");
+        return !(type == HEADERS && isMine && (flags & END_STREAM) != 0);
+    }
+
+    private void settings(ByteBuffer settings) {
+        while (settings.hasRemaining()) {
+            int id = settings.getShort();
+            int value = settings.getInt();
+            if (id == INITIAL_WINDOW_SIZE) windowBytes = value;
+        }
+        frame(SETTINGS, ACK, 0, new byte[0]);
     }
 
     private void frame(int type, int flags, int id, byte[] payload) {

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -26,6 +28,10 @@ import java.util.stream.LongStream;
  * <pre>
  * role                                   a {@link Role}
  * compiled                               the milliseconds that the JIT compilers have worked
+ * started                                when the node had started
+ * votes                                  the hosts whose replicas are current voters in a writable store
+ * pace SMALL LARGE                       nothing; sets the writes per second of a {@link SteadyLoad}
+ * events                                 each {@link Event} of that load since the last answer
  * OPERATION CLIENTS FROM UNTIL REST      the nanoseconds that each call took
  * </pre>
  *
@@ -65,11 +71,25 @@ public abstract class LoadNode {
     }
 
     final byte[] value = new byte[1024];
+    private long startedNanos;
+    private SteadyLoad steady;
 
     abstract Role role() throws Exception;
 
     /** Prepares an operation for one thread. Each client has its own value and lock. */
     abstract Call call(Operation operation, String client) throws Exception;
+
+    /** Replaces a value. Returns whether that was acknowledged. Any thread. */
+    boolean put(String key, byte[] content) {
+        throw new UnsupportedOperationException("put");
+    }
+
+    /** From now on, holds a lock and reports the events other than writes, if the product has them. */
+    void observe(ObjLongConsumer<Event.Kind> events, Executor threads) {}
+
+    List<Integer> votes() {
+        return List.of();
+    }
 
     /** Runs a node until its control socket is closed. */
     public static void main(String[] args) throws Exception {
@@ -85,6 +105,7 @@ public abstract class LoadNode {
             case "jgroups-raft" -> new RaftLoad(directory, host, List.of(args).subList(3, args.length));
             default -> new QuorateLoad(directory, args.length - 3);
         };
+        node.startedNanos = System.nanoTime();
         ExecutorService threads = Executors.newCachedThreadPool();
         BufferedReader commands = new BufferedReader(Channels.newReader(control, UTF_8));
         Writer answers = Channels.newWriter(control, UTF_8);
@@ -96,9 +117,26 @@ public abstract class LoadNode {
     }
 
     private String answer(String[] words, int host, ExecutorService threads) throws Exception {
-        if (words[0].equals("role")) return role().name();
-        if (words[0].equals("compiled"))
-            return "" + ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+        return switch (words[0]) {
+            case "role" -> role().name();
+            case "compiled" -> "" + ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+            case "started" -> "" + startedNanos;
+            case "votes" -> words(votes());
+            case "pace" -> {
+                if (steady == null) steady = new SteadyLoad(this, host, threads);
+                steady.pace(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+                yield "";
+            }
+            case "events" -> steady == null ? "" : words(steady.drain());
+            default -> measure(words, host, threads);
+        };
+    }
+
+    private static String words(List<?> items) {
+        return items.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    private String measure(String[] words, int host, ExecutorService threads) throws Exception {
         List<Callable<LongStream>> clients = new ArrayList<>();
         for (int i = 0; i < Integer.parseInt(words[1]); i++) {
             Call call = call(Operation.valueOf(words[0]), "h" + host + "c" + i);
