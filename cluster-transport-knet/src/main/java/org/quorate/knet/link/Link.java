@@ -92,6 +92,7 @@ final class Link implements LinkEffect.Host {
     private final Owner owner;
     private final FrameSizes sizes;
     private final PathMtu search;
+    private final OpenProbes openProbes = new OpenProbes();
     private final ArrayDeque<LinkEffect> effects = new ArrayDeque<>();
     private final Effects<LinkEffect> toEffects = effects::add;
     private final OwnSockets ownSockets;
@@ -103,8 +104,9 @@ final class Link implements LinkEffect.Host {
     private boolean pingReceivedOnce;
     private long newestPingHigh;
     private long newestPingTime;
-    private int lastProbe = -1;
-    private int lastProbeBytes;
+    /** When the newest ping that was answered had been sent. */
+    private long answeredPingNanos = Long.MIN_VALUE;
+
     private int dataBytes;
     private MtuSource mtuSource;
     private String why = "no pong yet";
@@ -143,7 +145,8 @@ final class Link implements LinkEffect.Host {
                 pmtudInterval.toNanos(),
                 () -> ownSockets.interfaceMtu(this.local),
                 this::probeWaitNanos,
-                monitor::timeoutNanos);
+                monitor::timeoutNanos,
+                () -> answeredPingNanos);
         this.ownSockets = ownSockets;
         this.health = new LinkHealth(nowNanos);
         this.dataBytes = assumedDataBytes();
@@ -178,6 +181,7 @@ final class Link implements LinkEffect.Host {
         if (icmpCheck.answersTrial(sentAtNanos)) return true;
         if (!health.pongReceived(nowNanos, sentAtNanos, config)) return false;
         icmpCheck.answered(sentAtNanos);
+        answeredPingNanos = Math.max(answeredPingNanos, sentAtNanos);
         boolean wasUp = monitor.up();
         monitor(nowNanos, new LinkMonitor.Pong(sentAtNanos));
         if (!wasUp) sendIcmpTrialIfDue(); // so that errors count from the moment the link is up
@@ -226,15 +230,14 @@ final class Link implements LinkEffect.Host {
 
     /** Records that a probe with this number was sent. */
     void probeSent(int probe, int packetBytes) {
-        lastProbe = probe;
-        lastProbeBytes = packetBytes;
+        openProbes.sent(probe, packetBytes);
     }
 
-    /** Handles the reply to a probe. Returns whether it was the last probe. */
+    /** Handles the reply to a probe. Returns whether that probe was open. */
     boolean probeAnswered(long nowNanos, int probe) {
-        if (probe != lastProbe) return false;
-        lastProbe = -1;
-        search(nowNanos, new PathMtu.Reply(lastProbeBytes));
+        int packetBytes = openProbes.answered(probe);
+        if (packetBytes == 0) return false;
+        search(nowNanos, new PathMtu.Reply(packetBytes));
         return true;
     }
 
@@ -365,6 +368,7 @@ final class Link implements LinkEffect.Host {
     @Override
     public void sendProbe(int packetBytes, int plainBytes) {
         owner.sendProbe(this, packetBytes, plainBytes);
+        if (openProbes.isRepeating()) owner.repeatPing(this, now); // its answer shows that the size is to blame
     }
 
     @Override
@@ -373,6 +377,7 @@ final class Link implements LinkEffect.Host {
         sinceNanos = now;
         dataBytes = assumedDataBytes();
         mtuSource = assumedSource();
+        openProbes.clear();
         if (manualMtu == 0) search.step(now, up ? new PathMtu.Start() : new PathMtu.Stop(), toEffects);
         boolean diagnosed = judge();
         owner.upChanged(this);
@@ -382,6 +387,7 @@ final class Link implements LinkEffect.Host {
 
     @Override
     public void mtuFound(int found) {
+        openProbes.clear();
         mtuSource = found > 0 ? MtuSource.DISCOVERED : MtuSource.NONE;
         if (found == dataBytes) return;
         dataBytes = found;

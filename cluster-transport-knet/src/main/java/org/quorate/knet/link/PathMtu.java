@@ -13,9 +13,12 @@ import org.quorate.knet.link.LinkEffect.SendProbe;
  *
  * <p>A search starts with the MTU of the interface, which is nearly always right and costs one probe. Without an answer
  * it tries the previous result, then the minimum. After an answer it bisects between the largest answered and the
- * smallest unanswered size. Only one probe is open at a time. A size is too long after {@link #TRIES} unanswered
+ * smallest unanswered size. Only one size is open at a time. A size is too long after {@link #TRIES} unanswered
  * probes, or immediately if the local kernel rejects it. Sizes are lengths of IP packets, rounded down to a length that
  * the cipher can produce.
+ *
+ * <p>A repeated probe counts as unanswered only when a ping that was not sent before it has been answered. So a delay,
+ * an outage or a pause of the peer does not make a size too long.
  *
  * <p>A search tries at most {@link #MAX_SIZES} sizes and never delays heartbeats or data. The previous result is valid
  * until the search ends; if there was none, the first answer counts immediately. A search without any answer ends only
@@ -62,13 +65,14 @@ public final class PathMtu implements Engine<PathMtu.Input, LinkEffect> {
     private long intervalNanos;
     private final IntSupplier interfaceMtu;
     private final LongSupplier waitNanos;
-
     private final LongSupplier patienceNanos;
+    private final LongSupplier answeredPingNanos;
 
     private boolean probing;
     private long beganNanos;
     private int candidate;
     private int tries;
+    private long tryNanos;
     private int asked;
     private int good;
     private int bad;
@@ -86,6 +90,7 @@ public final class PathMtu implements Engine<PathMtu.Input, LinkEffect> {
      * @param interfaceMtu called at the start of each search
      * @param waitNanos how long to wait for the reply to a probe; called for each probe
      * @param patienceNanos how long a search without any reply continues; called when needed
+     * @param answeredPingNanos when the newest ping that was answered had been sent
      */
     public PathMtu(
             FrameSizes sizes,
@@ -93,13 +98,15 @@ public final class PathMtu implements Engine<PathMtu.Input, LinkEffect> {
             long intervalNanos,
             IntSupplier interfaceMtu,
             LongSupplier waitNanos,
-            LongSupplier patienceNanos) {
+            LongSupplier patienceNanos,
+            LongSupplier answeredPingNanos) {
         this.sizes = sizes;
         this.overheadBytes = overheadBytes;
         this.intervalNanos = intervalNanos;
         this.interfaceMtu = interfaceMtu;
         this.waitNanos = waitNanos;
         this.patienceNanos = patienceNanos;
+        this.answeredPingNanos = answeredPingNanos;
     }
 
     /** Returns how many bytes of a message fit into a frame on every usable path. */
@@ -131,6 +138,7 @@ public final class PathMtu implements Engine<PathMtu.Input, LinkEffect> {
     public void tick(long nowNanos, Effects<LinkEffect> out) {
         if (nowNanos < deadline) return;
         if (!probing) begin(nowNanos, out);
+        else if (tries > 1 && answeredPingNanos.getAsLong() < tryNanos) send(nowNanos, out);
         else if (tries < TRIES) probe(nowNanos, out);
         else unanswered(nowNanos, out);
     }
@@ -155,6 +163,11 @@ public final class PathMtu implements Engine<PathMtu.Input, LinkEffect> {
 
     private void probe(long nowNanos, Effects<LinkEffect> out) {
         tries++;
+        tryNanos = nowNanos;
+        send(nowNanos, out);
+    }
+
+    private void send(long nowNanos, Effects<LinkEffect> out) {
         deadline = nowNanos + waitNanos.getAsLong();
         out.add(new SendProbe(candidate, dataBytes(candidate) + HEADER_BYTES));
     }

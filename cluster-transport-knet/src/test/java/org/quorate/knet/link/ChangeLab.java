@@ -42,6 +42,9 @@ final class ChangeLab {
     /** Decides which datagrams are lost. */
     Predicate<Flight> lost = flight -> false;
 
+    /** Added to the time that each datagram takes. */
+    long delayNanos;
+
     ChangeLab(RandomGenerator random) {
         this.random = random;
     }
@@ -93,7 +96,7 @@ final class ChangeLab {
                 throw new AssertionError("node " + id + " sends on socket " + local + ", which is closed");
             byte[] bytes = new byte[sealed.remaining()];
             sealed.get(sealed.position(), bytes);
-            long delay = MILLI + random.nextLong(2 * MILLI);
+            long delay = delayNanos + MILLI + random.nextLong(2 * MILLI);
             Flight flight = new Flight(nowNanos + delay, orders++, from, peer, bytes);
             if (!lost.test(flight)) flights.add(flight);
         }
@@ -174,9 +177,35 @@ final class ChangeLab {
                 .build();
     }
 
+    /** Returns the settings of node 1 or 2 with the default timers of three nodes. */
+    static TransportSettings ofPair(int self, int links) {
+        TreeMap<Integer, InetSocketAddress> own = new TreeMap<>();
+        TreeMap<Integer, PeerLink> other = new TreeMap<>();
+        for (int link = 0; link < links; link++) {
+            own.put(link, address(self, link, 0));
+            other.put(
+                    link,
+                    new PeerLink(
+                            address(3 - self, link, 0), 1, Duration.ofMillis(781), Duration.ofMillis(1562), 2048, 2));
+        }
+        return settings(self, LinkMode.PASSIVE, own, List.of(new Peer(NodeId.of(3 - self), other)));
+    }
+
     /** Kills the node. What it has already sent still arrives. */
     void kill(int id) {
         nodes.remove(id);
+    }
+
+    /** Advances the time while the node does not run. It then reads what has arrived meanwhile. */
+    void pause(int id, long millis) {
+        Node paused = nodes.remove(id);
+        List<Flight> waiting = new ArrayList<>();
+        Predicate<Flight> before = lost;
+        lost = flight -> before.test(flight) || (paused.sockets.containsValue(flight.to()) && waiting.add(flight));
+        run(millis);
+        lost = before;
+        nodes.put(id, paused);
+        waiting.forEach(this::deliver);
     }
 
     /** Advances the time. */

@@ -9,6 +9,7 @@ import static org.quorate.knet.link.EngineLab.plain;
 import static org.quorate.knet.link.EngineLab.settings;
 
 import java.time.Duration;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -122,13 +123,18 @@ class LinkDiagnosisTest {
         List<Node> both = lab.startAll(2, LinkMode.PASSIVE, 1);
         lab.run(1000);
         lab.lost = flight -> random.nextInt(100) < 13; // nearly a quarter of the round trips
-        lab.run(60_000);
+        // The recent loss starts anew whenever the link comes up, so one look at it may cover a single ping.
+        List<DoubleSummaryStatistics> losses = List.of(new DoubleSummaryStatistics(), new DoubleSummaryStatistics());
+        for (int second = 0; second < 60; second++) {
+            lab.run(1000);
+            for (Node node : both) link(node, 0).heartbeats().recentLoss().ifPresent(losses.get(node.id - 1));
+        }
         for (Node node : both) {
             List<String> said = diagnoses(node);
             assertThat(said)
                     .anySatisfy(line -> assertThat(line).contains(" is LOSSY: "))
                     .noneSatisfy(line -> assertThat(line).containsAnyOf("ONE_WAY", "SILENT", "REFUSED"));
-            assertThat(link(node, 0).heartbeats().recentLoss().orElseThrow()).isBetween(0.03, 0.6);
+            assertThat(losses.get(node.id - 1).getAverage()).isBetween(0.03, 0.6);
             assertThat(link(node, 0).heartbeats().lost()).isBetween(20L, 150L);
         }
     }

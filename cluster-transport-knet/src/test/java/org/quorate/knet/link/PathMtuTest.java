@@ -25,13 +25,21 @@ class PathMtuTest {
     private final FrameSizes sealed = sizes(CryptoConfig.DEFAULT);
     private int interfaceMtu = 1500;
     private long nowMillis;
+    private long answeredPingNanos = Long.MAX_VALUE;
 
     private static FrameSizes sizes(CryptoConfig config) {
         return new CipherSlots(FrameCipher.of(config, new byte[128], RandomGenerator.getDefault()));
     }
 
     private PathMtu search(FrameSizes sizes) {
-        return new PathMtu(sizes, IPV4, 30_000 * MILLI, () -> interfaceMtu, () -> 200 * MILLI, () -> 1500 * MILLI);
+        return new PathMtu(
+                sizes,
+                IPV4,
+                30_000 * MILLI,
+                () -> interfaceMtu,
+                () -> 200 * MILLI,
+                () -> 1500 * MILLI,
+                () -> answeredPingNanos);
     }
 
     private List<LinkEffect> step(PathMtu search, PathMtu.Input input) {
@@ -131,6 +139,18 @@ class PathMtuTest {
         assertThat(wake(search)).containsExactly(new SendProbe(1500, 1472));
         assertThat(wake(search)).containsExactly(new SendProbe(536, 508));
         assertThat(nowMillis).isEqualTo(600);
+    }
+
+    @Test
+    void aRepeatCountsOnlyWhenALaterPingWasAnswered() {
+        PathMtu search = search(clear);
+        answeredPingNanos = 0;
+        step(search, new Start());
+        for (int i = 0; i < 20; i++) assertThat(wake(search)).containsExactly(new SendProbe(1500, 1472));
+        answeredPingNanos = nowMillis * MILLI;
+        assertThat(wake(search)).containsExactly(new SendProbe(1500, 1472));
+        answeredPingNanos = nowMillis * MILLI;
+        assertThat(wake(search)).containsExactly(new SendProbe(536, 508));
     }
 
     @Test
