@@ -161,6 +161,7 @@
             <include>SegmentsTest</include>
             <include>ProbedLinksTest</include>
             <include>HostProbesTest</include>
+            <include>LifelinesTest</include>
             <include>CodecsTest</include>
             <include>ArbiterSocketsTest</include>
             <include>ArbiterTlsTest</include>

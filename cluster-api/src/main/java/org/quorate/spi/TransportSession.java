@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntConsumer;
 import org.quorate.CryptoConfig;
@@ -76,6 +77,14 @@ public interface TransportSession extends AutoCloseable {
      * that it comes up within a few round trips. For nodes whose peers change their addresses. Optional.
      */
     default void connectPromptly() {}
+
+    /**
+     * From now on, the transport may listen on TCP ports, so that its peers can keep connections by which they notice
+     * the end of this process at once. A port that is in use is no error. Optional.
+     *
+     * @param reservedPorts ports that it must leave free, because the node or its neighbours may open them later
+     */
+    default void listenForLifelines(Set<Integer> reservedPorts) {}
 
     /** Removes a peer and its links. Unknown ids are ignored. */
     void removePeer(NodeId id);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -354,7 +355,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
         NodeSettings settings = stored.settings(
                 environment.dataDir(), ready.isJoined() ? environment.votes().orElse(1) : 0);
         try {
-            NodeParts parts = NodeParts.build(settings, options, leases, clock);
+            NodeParts parts =
+                    NodeParts.build(settings.withJoinPorts(Set.of(environment.joinPort())), options, leases, clock);
             EmbeddedClusterManager node = EmbeddedClusterManager.start(
                     parts, Optional.of(new NodeMaintenance(environment, stored, parts, Optional.empty())));
             if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());

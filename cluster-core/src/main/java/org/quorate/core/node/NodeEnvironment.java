@@ -80,7 +80,8 @@ record NodeEnvironment(
                 .orElseGet(() -> InetSocketAddress.createUnresolved(address, joinPort()));
     }
 
-    private int joinPort() {
+    /** Returns the number of the join port; 0 for any free one. */
+    int joinPort() {
         return joinAddress.map(JoinAddress::port).orElse(JoinRequest.DEFAULT_PORT);
     }
 

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +141,7 @@ final class ReplicaStart {
                     settings(name, new InetSocketAddress(place.address(), port), taken.link()),
                     new ReplicaFiles(directory, memory, environment.named(name), formation.clusterName()),
                     new ReplicaPort(formation, taken.port(), secret, environment.host()),
-                    own -> NodeParts.build(own, options, leases, environment.clock()));
+                    own -> NodeParts.build(own.withJoinPorts(joinPorts()), options, leases, environment.clock()));
             replica.begin();
             done = true;
             return replica;
@@ -190,6 +192,13 @@ final class ReplicaStart {
         } catch (ClusterException refused) {
             LOG.warn("{}", refused.getMessage());
         }
+    }
+
+    /** Replicas on one host may have consecutive seeds. The link of one then has the number of the next one's seed. */
+    private Set<Integer> joinPorts() {
+        Set<Integer> ports = new HashSet<>(Set.of(environment.joinPort()));
+        formation.seeds().forEach(seed -> ports.add(seed.port()));
+        return ports;
     }
 
     /** Takes the first place whose two ports are free. */

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -199,7 +201,10 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
             session = NodeResources.transport(settings, options)
                     .open(links.usable(), new TransportReports(self, driver, events));
             begun = begin(new Running(session, store, driver, engine, links), sequence);
-            if (begun) followAddresses(session, links);
+            if (begun) {
+                followAddresses(session, links);
+                listenForLifelines(session);
+            }
         } finally {
             settings.wipeKey(); // the transport keeps its own copy
             if (!begun) {
@@ -208,6 +213,13 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
                 closeEach(store::close);
             }
         }
+    }
+
+    /** The node's other TCP ports may have the number of a link's UDP port, and are opened later. */
+    private void listenForLifelines(TransportSession session) {
+        Set<Integer> reserved = new HashSet<>(settings.joinPorts());
+        options.streams().port().ifPresent(reserved::add);
+        parts.loopQueue.execute(() -> session.listenForLifelines(reserved));
     }
 
     /** Makes the links follow addresses that change without a reload. */

@@ -3,6 +3,7 @@ package org.quorate.core.runtime;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
 import org.quorate.core.runtime.address.AddressTable;
@@ -19,6 +20,7 @@ import org.quorate.core.runtime.loop.ConfigurationSource;
  * @param source where the node reads its configuration when the cluster reloads; without one, reloads fail on this node
  * @param promisedVotes the votes that a new node gets when it has been in the ring; 0 if it has all of them
  * @param addresses the real addresses, if the node list has placeholders
+ * @param joinPorts the TCP ports on which this node or another one on its host may listen for joins
  */
 @SuppressWarnings("ArrayRecordComponent") // the key has one copy, so that it can be wiped
 public record NodeSettings(
@@ -28,7 +30,8 @@ public record NodeSettings(
         Optional<Path> dataDir,
         Optional<ConfigurationSource> source,
         int promisedVotes,
-        Optional<AddressTable> addresses) {
+        Optional<AddressTable> addresses,
+        Set<Integer> joinPorts) {
     /** Creates the settings of a node whose node list has the addresses. */
     public NodeSettings(
             ClusterConfig config,
@@ -37,7 +40,7 @@ public record NodeSettings(
             Optional<Path> dataDir,
             Optional<ConfigurationSource> source,
             int promisedVotes) {
-        this(config, self, key, dataDir, source, promisedVotes, Optional.empty());
+        this(config, self, key, dataDir, source, promisedVotes, Optional.empty(), Set.of());
     }
 
     /** Creates the settings of a node that has its votes. */
@@ -52,7 +55,12 @@ public record NodeSettings(
 
     /** Returns a copy that takes all addresses from {@code table}. It shares the key. */
     public NodeSettings withAddresses(AddressTable table) {
-        return new NodeSettings(config, self, key, dataDir, source, promisedVotes, Optional.of(table));
+        return new NodeSettings(config, self, key, dataDir, source, promisedVotes, Optional.of(table), joinPorts);
+    }
+
+    /** Returns a copy with these join ports. It shares the key. */
+    public NodeSettings withJoinPorts(Set<Integer> ports) {
+        return new NodeSettings(config, self, key, dataDir, source, promisedVotes, addresses, Set.copyOf(ports));
     }
 
     /** Overwrites the key. */

@@ -8,6 +8,8 @@ import static org.quorate.core.node.Replicas.PATIENCE;
 import static org.quorate.core.node.Replicas.get;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,24 @@ class FormedClusterTest {
                             get(pair.get(1).streams().open(pair.get(0).self().id(), "answer"))) {
                 assertThat(stream.input().readAllBytes()).containsExactly(42);
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLinkLeavesItsTcpPortToTheReplicaWithTheNextSeed() throws IOException {
+        String host = LoopbackAddress.random();
+        try (Replicas replicas = new Replicas(top, 2, each -> each.seeds(host + ":5404", host + ":5405"))) {
+            replicas.start("first", host);
+            replicas.start("next", replicas.builder("next", host).joinAddress(host, 5405));
+            replicas.awaitWhole();
+            new Socket(host, 5406).close(); // no seed has the number of this link
+            replicas.stop("next");
+            // longer than the first replica would wait to try the port again
+            await().during(Duration.ofSeconds(12))
+                    .atMost(Replicas.PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(() -> new Socket(host, 5405).close())
+                            .isInstanceOf(ConnectException.class));
         }
     }
 

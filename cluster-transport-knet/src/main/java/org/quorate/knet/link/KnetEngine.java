@@ -237,6 +237,32 @@ public final class KnetEngine implements AutoCloseable {
         for (Link link : table.links()) if (link.connects(own, peer)) silentHosts.answered(nowNanos, link);
     }
 
+    /** Like {@link #hostAnswered}, if the answer is that nothing listens on the port. */
+    public void portRefused(long nowNanos, InetAddress own, InetSocketAddress peer) {
+        hostAnswered(nowNanos, own, peer);
+        for (Link link : table.links()) if (link.connects(own, peer)) link.lifeline.refused(nowNanos);
+    }
+
+    /** Must be called for each event of a {@linkplain KnetOutput#openLifeline lifeline} from the address {@code own}. */
+    public void lifelineChanged(long nowNanos, InetAddress own, InetSocketAddress peer, LifelineEvent event) {
+        now = nowNanos;
+        if (event == LifelineEvent.OPENED) hostAnswered(nowNanos, own, peer);
+        for (Link link : table.links())
+            if (link.connects(own, peer) && link.monitor.up()) link.lifeline.changed(nowNanos, event);
+        rearm();
+    }
+
+    /** Returns whether a link from the address {@code own} to {@code peer} is up. */
+    public boolean isUp(InetAddress own, InetSocketAddress peer) {
+        for (Link link : table.links()) if (link.connects(own, peer) && link.monitor.up()) return true;
+        return false;
+    }
+
+    /** Returns whether a link of any peer has this address. */
+    public boolean isAddressOfAPeer(InetAddress address) {
+        return table.isAddressOfAPeer(address);
+    }
+
     /** Must be called when the kernel did not send a datagram. */
     public void sendFailed() {
         drops.add(DropReason.SEND_FAILED);
@@ -406,6 +432,16 @@ public final class KnetEngine implements AutoCloseable {
         @Override
         public void sendIcmpTrial(Link link, long sentAtNanos) {
             transmitter.sendIcmpTrial(link, sentAtNanos);
+        }
+
+        @Override
+        public void openLifeline(Link link) {
+            out.openLifeline(link.local, link.address());
+        }
+
+        @Override
+        public void probePort(Link link) {
+            out.probePort(link.local, link.address());
         }
 
         @Override

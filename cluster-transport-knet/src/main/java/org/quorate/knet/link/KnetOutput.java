@@ -28,13 +28,25 @@ public interface KnetOutput {
 
     /**
      * Asks the kernel of the host of {@code peer} for a sign of life, from the address of the local socket
-     * {@code local}. If it answers, {@link KnetEngine#hostAnswered} must be called later.
+     * {@code local}. If it answers, {@link KnetEngine#hostAnswered} or {@link KnetEngine#portRefused} must be called
+     * later.
      *
      * @return false if the probe cannot be made, so that a missing answer says nothing about the host
      */
     default boolean probeHost(int local, InetSocketAddress peer) {
         return false;
     }
+
+    /** Like {@link #probeHost}, but to learn whether the port refuses. That also makes sense on this host. */
+    default void probePort(int local, InetSocketAddress peer) {}
+
+    /**
+     * Opens a <em>lifeline</em>, an idle TCP connection from the address of the local socket {@code local} to {@code
+     * peer}, and closes the former one without a report. Its events must be passed to {@link
+     * KnetEngine#lifelineChanged} later; a failed attempt has none. It may be closed when {@link KnetEngine#isUp} is
+     * false. Without this method an ended process is only noticed later.
+     */
+    default void openLifeline(int local, InetSocketAddress peer) {}
 
     /** A message has arrived. */
     void message(NodeId from, ByteBuffer message);

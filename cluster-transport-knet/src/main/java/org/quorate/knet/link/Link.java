@@ -55,6 +55,12 @@ final class Link implements LinkEffect.Host {
         /** Send such a ping although the link is well, to see whether it gets through. */
         void sendIcmpTrial(Link link, long sentAtNanos);
 
+        /** Connect to the peer's TCP port, and keep the connection. */
+        void openLifeline(Link link);
+
+        /** Find out whether the peer's TCP port refuses connections. */
+        void probePort(Link link);
+
         /** The link went up or down. */
         void upChanged(Link link);
 
@@ -81,6 +87,7 @@ final class Link implements LinkEffect.Host {
     final LinkMonitor monitor;
     final LinkLifetime lifetime = new LinkLifetime();
     final HostCheck hostCheck = new HostCheck();
+    final Lifeline lifeline = new Lifeline();
     private final IcmpCheck icmpCheck = new IcmpCheck();
     boolean pingedOnce;
 
@@ -300,6 +307,10 @@ final class Link implements LinkEffect.Host {
     /** Handles a report of the network that the peer cannot be reached. */
     void unreachable(long nowNanos, UnreachableReason reason) {
         if (!monitor.up() || !icmpCheck.trustsErrors(receivedPackets)) return;
+        giveUp(nowNanos, reason);
+    }
+
+    private void giveUp(long nowNanos, UnreachableReason reason) {
         monitor(nowNanos, new LinkMonitor.Unreachable(reason.toString()));
         if (reason == UnreachableReason.PORT_CLOSED) owner.portClosed();
     }
@@ -330,7 +341,21 @@ final class Link implements LinkEffect.Host {
         }
         if (nowNanos >= search.deadlineNanos()) search.tick(nowNanos, toEffects);
         perform();
+        if (monitor.up()) watchLifeline(nowNanos);
         if (judge()) owner.diagnosed(this);
+    }
+
+    private void watchLifeline(long nowNanos) {
+        if (lifeline.takeDue(nowNanos)) owner.openLifeline(this);
+        if (nowNanos < lifeline.deadlineNanos()) return;
+        Lifeline.Action action =
+                lifeline.tick(nowNanos, receivedPackets, monitor.latency().toNanos());
+        if (action == Lifeline.Action.ASK) {
+            owner.probePort(this);
+            owner.repeatPing(this, nowNanos);
+        } else if (action == Lifeline.Action.GIVE_UP) {
+            giveUp(nowNanos, UnreachableReason.PORT_CLOSED);
+        }
     }
 
     /** Notifies listeners if this link replaces {@code former} and its diagnosis differs in a problem. */
@@ -350,7 +375,7 @@ final class Link implements LinkEffect.Host {
     }
 
     long deadlineNanos() {
-        return Math.min(monitor.deadlineNanos(), search.deadlineNanos());
+        return Math.min(Math.min(monitor.deadlineNanos(), search.deadlineNanos()), lifeline.deadlineNanos());
     }
 
     @Override
@@ -382,7 +407,9 @@ final class Link implements LinkEffect.Host {
         boolean diagnosed = judge();
         owner.upChanged(this);
         if (diagnosed) owner.diagnosed(this);
-        if (!up) icmpCheck.forgetTrials();
+        if (up) return;
+        icmpCheck.forgetTrials();
+        lifeline.forget();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package org.quorate.knet.netty;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -9,6 +11,8 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.InternetProtocolFamily;
@@ -16,6 +20,7 @@ import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.SegmentedDatagramPacket;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +71,28 @@ final class EpollSockets implements Sockets {
     @SuppressWarnings("deprecation") // Netty 4.1 has no other way
     public DatagramChannel newChannel(boolean ipv6) {
         return new EpollDatagramChannel(ipv6 ? InternetProtocolFamily.IPv6 : InternetProtocolFamily.IPv4);
+    }
+
+    @Override
+    public Channel newListener() {
+        return new EpollServerSocketChannel();
+    }
+
+    @Override
+    public Channel newConnection() {
+        return new EpollSocketChannel();
+    }
+
+    @Override
+    public OptionalLong millisSinceAcknowledgement(Channel connection) {
+        try {
+            return connection.isActive()
+                    ? OptionalLong.of(
+                            ((EpollSocketChannel) connection).tcpInfo().lastAckRecv())
+                    : OptionalLong.empty();
+        } catch (ChannelException unsupported) {
+            return OptionalLong.empty();
+        }
     }
 
     @Override

@@ -5,17 +5,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
@@ -26,6 +29,7 @@ import org.quorate.PeerStatus;
 import org.quorate.knet.compress.Compressor;
 import org.quorate.knet.crypto.FrameCipher;
 import org.quorate.knet.link.KnetEngine;
+import org.quorate.knet.link.LifelineEvent;
 import org.quorate.knet.link.OwnSockets;
 import org.quorate.knet.link.UnreachableReason;
 import org.quorate.spi.AddressRule;
@@ -61,6 +65,8 @@ public final class KnetSession implements TransportSession {
     private final SocketSet sockets;
     private final IcmpSockets icmpSockets;
     private final HostProbes hostProbes;
+    private final Lifelines lifelines;
+    private final LinkListeners listeners;
     private final AtomicBoolean started = new AtomicBoolean();
     private final KnetEngine engine;
     private final SessionProbes probes;
@@ -75,6 +81,7 @@ public final class KnetSession implements TransportSession {
     private boolean flushQueued;
     private SortedMap<Integer, Integer> socketOfLink;
     private TransportSettings current; // without the key
+    private IntPredicate mayListen = port -> false;
     private long mtuRefreshNanos;
     private long maintenanceAt = Long.MAX_VALUE;
     private volatile boolean stopped;
@@ -110,7 +117,8 @@ public final class KnetSession implements TransportSession {
         this.mtuRefreshNanos = settings.pmtudInterval().toNanos();
         this.sockets = new SocketSet(kind, nettyLoop, Events::new);
         this.icmpSockets = new IcmpSockets(kind, nettyLoop, this::unreachable);
-        this.hostProbes = new HostProbes(nettyLoop, this::hostAnswered);
+        this.hostProbes = new HostProbes(nettyLoop, this::probed);
+        this.lifelines = new Lifelines(kind, nettyLoop, this::lifelineChanged);
         SocketSet.Plan plan = sockets.prepare(settings.localAddresses(), Map.of());
         sockets.adopt(plan);
         this.socketOfLink = plan.socketOfLink();
@@ -122,7 +130,8 @@ public final class KnetSession implements TransportSession {
                 cipher,
                 new SecureRandom().nextLong(),
                 new LocalSockets(),
-                new SessionOutput(new ForOutput(), sockets, icmpSockets, hostProbes, listener));
+                new SessionOutput(new ForOutput(), sockets, icmpSockets, hostProbes, lifelines, listener));
+        this.listeners = new LinkListeners(kind, nettyLoop, engine::isAddressOfAPeer);
         loop.readBeforeLateAlarms(then -> SocketBacklog.whenRead(nettyLoop, sockets.all(), CATCH_UP_MILLIS, then));
         this.probes = newProbes(link -> socketOfLink.getOrDefault(link, -1), unused -> {});
         this.engineAlarm = loop.newAlarm(this::tick);
@@ -166,7 +175,18 @@ public final class KnetSession implements TransportSession {
     private void maintainSockets() {
         if (stopped) return;
         sockets.maintain();
+        maintainListeners();
+        lifelines.retain(engine::isUp);
         scheduleMaintenance();
+    }
+
+    private void maintainListeners() {
+        List<InetSocketAddress> addresses = new ArrayList<>();
+        for (LinkSocket socket : sockets.all()) {
+            InetSocketAddress bound = socket.bound();
+            if (bound != null && mayListen.test(bound.getPort())) addresses.add(bound);
+        }
+        listeners.maintain(loop.nowNanos(), addresses);
     }
 
     /** Usually a tick of the links does it, so the alarm does not have to wake the thread. */
@@ -181,8 +201,19 @@ public final class KnetSession implements TransportSession {
         settle();
     }
 
-    private void hostAnswered(InetAddress own, InetSocketAddress peer) {
-        if (!stopped) engine.hostAnswered(loop.nowNanos(), own, peer);
+    private void probed(InetAddress own, InetSocketAddress peer, HostProbes.Result result) {
+        if (stopped) return;
+        switch (result) {
+            case ACCEPTED -> engine.hostAnswered(loop.nowNanos(), own, peer);
+            case REFUSED -> engine.portRefused(loop.nowNanos(), own, peer);
+            case OVERDUE -> lifelines.knock(own, peer, () -> probed(own, peer, HostProbes.Result.ACCEPTED));
+        }
+    }
+
+    private void lifelineChanged(InetAddress own, InetSocketAddress peer, LifelineEvent event) {
+        if (stopped) return;
+        engine.lifelineChanged(loop.nowNanos(), own, peer, event);
+        settle();
     }
 
     private void settle() {
@@ -278,6 +309,14 @@ public final class KnetSession implements TransportSession {
     }
 
     @Override
+    public void listenForLifelines(Set<Integer> reservedPorts) {
+        if (stopped) return;
+        Set<Integer> reserved = Set.copyOf(reservedPorts);
+        mayListen = port -> !reserved.contains(port);
+        maintainListeners();
+    }
+
+    @Override
     public void removePeer(NodeId id) {
         if (stopped) return;
         engine.removePeer(loop.nowNanos(), id);
@@ -298,6 +337,7 @@ public final class KnetSession implements TransportSession {
         current = bound;
         if (!plan.opened().isEmpty()) log.info("node {}: local addresses {}", bound.self(), bound.localAddresses());
         engine.reconfigure(loop.nowNanos(), bound, socketOfLink);
+        maintainListeners();
         settle();
     }
 
@@ -384,6 +424,8 @@ public final class KnetSession implements TransportSession {
         sockets.close();
         icmpSockets.close();
         hostProbes.close();
+        lifelines.close();
+        listeners.close();
         engine.close();
         probes.closeAll();
         borrowed.keySet().forEach(SessionProbes::closeAll);

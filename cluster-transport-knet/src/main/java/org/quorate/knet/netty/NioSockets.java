@@ -1,5 +1,6 @@
 package org.quorate.knet.netty;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -9,6 +10,8 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.InternetProtocolFamily;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketOption;
@@ -37,6 +40,16 @@ final class NioSockets implements Sockets {
     @SuppressWarnings("deprecation") // Netty 4.1 has no other way
     public DatagramChannel newChannel(boolean ipv6) {
         return new NioDatagramChannel(ipv6 ? InternetProtocolFamily.IPv6 : InternetProtocolFamily.IPv4);
+    }
+
+    @Override
+    public Channel newListener() {
+        return new NioServerSocketChannel();
+    }
+
+    @Override
+    public Channel newConnection() {
+        return new NioSocketChannel();
     }
 
     /** The option exists since Java 19, in an optional module, so it is found by name. */

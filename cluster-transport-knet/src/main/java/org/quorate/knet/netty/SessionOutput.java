@@ -37,6 +37,7 @@ final class SessionOutput implements KnetOutput {
     private final SocketSet sockets;
     private final IcmpSockets icmpSockets;
     private final HostProbes hostProbes;
+    private final Lifelines lifelines;
     private final TransportListener listener;
 
     SessionOutput(
@@ -44,11 +45,13 @@ final class SessionOutput implements KnetOutput {
             SocketSet sockets,
             IcmpSockets icmpSockets,
             HostProbes hostProbes,
+            Lifelines lifelines,
             TransportListener listener) {
         this.session = session;
         this.sockets = sockets;
         this.icmpSockets = icmpSockets;
         this.hostProbes = hostProbes;
+        this.lifelines = lifelines;
         this.listener = listener;
     }
 
@@ -86,6 +89,18 @@ final class SessionOutput implements KnetOutput {
         LinkSocket socket = sockets.find(local);
         // without a socket, the peer is indeed out of reach over this link
         return socket == null || hostProbes.send(socket.wanted.getAddress(), peer);
+    }
+
+    @Override
+    public void probePort(int local, InetSocketAddress peer) {
+        LinkSocket socket = sockets.find(local);
+        if (socket != null) hostProbes.send(socket.wanted.getAddress(), peer);
+    }
+
+    @Override
+    public void openLifeline(int local, InetSocketAddress peer) {
+        LinkSocket socket = sockets.find(local);
+        if (socket != null) lifelines.open(socket.wanted.getAddress(), peer);
     }
 
     @Override

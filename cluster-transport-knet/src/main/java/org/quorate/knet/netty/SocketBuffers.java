@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,5 +66,10 @@ final class SocketBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
         closed = true;
         kept.forEach(ByteBuf::release);
         kept.clear();
+    }
+
+    /** Sets up a connection that carries next to nothing, so that it needs no pool of buffers. */
+    static void useTiny(Channel connection) {
+        connection.config().setAllocator(UNPOOLED).setRecvByteBufAllocator(new FixedRecvByteBufAllocator(64));
     }
 }

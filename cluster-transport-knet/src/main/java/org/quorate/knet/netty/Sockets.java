@@ -1,15 +1,17 @@
 package org.quorate.knet.netty;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadFactory;
 
-/** One implementation of UDP sockets in Netty. */
+/** One implementation of sockets in Netty. */
 interface Sockets {
     /** The option for the buffers that a socket reads into. */
     @SuppressWarnings("deprecation") // Netty 4.1 has no other name for it
@@ -26,6 +28,17 @@ interface Sockets {
 
     /** Creates an unregistered socket. */
     DatagramChannel newChannel(boolean ipv6);
+
+    /** Creates an unregistered TCP socket that can listen. */
+    Channel newListener();
+
+    /** Creates an unregistered TCP socket that can connect. */
+    Channel newConnection();
+
+    /** Returns how long ago the other end's kernel has acknowledged something; empty if that is unknown. */
+    default OptionalLong millisSinceAcknowledgement(Channel connection) {
+        return OptionalLong.empty();
+    }
 
     /**
      * Forbids fragmentation of packets, here and on the path. Returns false if this platform does not support that.

@@ -6,17 +6,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.quorate.knet.netty.HostProbes.Result;
 
 class HostProbesTest {
     private static final InetAddress HOST = InetAddress.getLoopbackAddress();
 
     private final LoopThread thread = new LoopThread("host-probes", PlatformSockets.best());
-    private final Semaphore answers = new Semaphore(0);
-    private final HostProbes probes = new HostProbes(thread.loop(), (own, peer) -> answers.release());
+    private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
+    private final HostProbes probes = new HostProbes(thread.loop(), (own, peer, result) -> results.add(result));
 
     @AfterEach
     void close() {
@@ -27,22 +29,24 @@ class HostProbesTest {
     void aRefusalIsAnAnswerAndFreesItsSocket() throws Exception {
         try (Socket notListening = new Socket()) {
             notListening.bind(new InetSocketAddress(HOST, 0));
-            for (int i = 0; i < 3; i++) assertAnswered(notListening.getLocalPort(), HostProbes.MAX_OPEN / 2);
+            for (int i = 0; i < 3; i++)
+                assertAnswered(notListening.getLocalPort(), HostProbes.MAX_OPEN / 2, Result.REFUSED);
         }
     }
 
     @Test
     void soIsAConnectionThatNoProcessAccepts() throws Exception {
         try (ServerSocket paused = new ServerSocket(0, 1, HOST)) {
-            assertAnswered(paused.getLocalPort(), 1);
+            assertAnswered(paused.getLocalPort(), 1, Result.ACCEPTED);
         }
     }
 
-    private void assertAnswered(int port, int times) throws Exception {
+    private void assertAnswered(int port, int times, Result expected) throws Exception {
         InetSocketAddress peer = new InetSocketAddress(HOST, port);
         for (int i = 0; i < times; i++)
             assertThat(thread.loop().submit(() -> probes.send(HOST, peer)).get())
                     .isTrue();
-        assertThat(answers.tryAcquire(times, 1, TimeUnit.MINUTES)).isTrue();
+        for (int i = 0; i < times; i++)
+            assertThat(results.poll(1, TimeUnit.MINUTES)).isEqualTo(expected);
     }
 }

@@ -3,6 +3,7 @@ package org.quorate.knet.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.socket.DatagramChannel;
 import java.net.BindException;
@@ -352,6 +353,16 @@ class KnetReconfigureTest {
 
         Scarce(Sockets real) {
             this.real = real;
+        }
+
+        @Override
+        public Channel newListener() {
+            return real.newListener();
+        }
+
+        @Override
+        public Channel newConnection() {
+            return real.newConnection();
         }
 
         @Override

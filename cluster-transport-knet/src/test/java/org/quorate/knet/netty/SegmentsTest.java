@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
@@ -70,6 +71,16 @@ class SegmentsTest {
 
         Refusing(int refused) {
             this.refused = refused;
+        }
+
+        @Override
+        public Channel newListener() {
+            return epoll.newListener();
+        }
+
+        @Override
+        public Channel newConnection() {
+            return epoll.newConnection();
         }
 
         @Override

@@ -1,0 +1,192 @@
+package org.quorate.knet.netty;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Listens by TCP on the address and port number of each link's socket, and keeps the {@link Lifelines} of the peers
+ * open. Nothing is sent, and what arrives is discarded.
+ *
+ * <p>A peer takes an orderly close and then a refusal for the end of the link. So a port is closed only after the link's
+ * socket, whatever else fails. Connections are never reset, because a host probe that is reset has no answer. Confined
+ * to the loop.
+ */
+final class LinkListeners {
+    private static final Logger log = LoggerFactory.getLogger(LinkListeners.class);
+
+    /** At this number of connections, the oldest is closed. */
+    static final int MAX_CONNECTIONS = 512;
+    /** Peers replace their connections sooner, so an older one is left from a host that has died. */
+    private static final long MAX_AGE_NANOS = 300_000_000_000L;
+    /** A peer sends some dozen single bytes at most. */
+    private static final int MAX_READS = 1024;
+
+    private static final long BIND_AGAIN_NANOS = 10_000_000_000L;
+
+    private final Sockets kind;
+    private final EventLoop loop;
+    private final Predicate<InetAddress> isPeer;
+    private final List<Port> ports = new ArrayList<>();
+    /** Oldest first. */
+    private final ArrayDeque<Connection> connections = new ArrayDeque<>();
+
+    private long nowNanos;
+
+    /** Creates no listener yet. Connections from addresses that fail {@code isPeer} are closed at once. */
+    LinkListeners(Sockets kind, EventLoop loop, Predicate<InetAddress> isPeer) {
+        this.kind = kind;
+        this.loop = loop;
+        this.isPeer = isPeer;
+    }
+
+    /** Listens on these addresses as far as possible, and on no others. Must be called about once a second. */
+    void maintain(long now, List<InetSocketAddress> addresses) {
+        nowNanos = now;
+        for (int i = ports.size() - 1; i >= 0; i--)
+            if (!addresses.contains(ports.get(i).address)) ports.remove(i).close();
+        for (InetSocketAddress address : addresses) find(address).maintain();
+        while (!connections.isEmpty() && now - connections.element().acceptedNanos > MAX_AGE_NANOS)
+            connections.element().close();
+    }
+
+    private Port find(InetSocketAddress address) {
+        for (Port port : ports) if (port.address.equals(address)) return port;
+        Port port = new Port(address);
+        ports.add(port);
+        return port;
+    }
+
+    void close() {
+        maintain(nowNanos, List.of());
+    }
+
+    private final class Port {
+        final InetSocketAddress address;
+        private @Nullable Channel listener;
+        private long bindAt = Long.MIN_VALUE;
+        private boolean hasFailed;
+
+        Port(InetSocketAddress address) {
+            this.address = address;
+        }
+
+        void maintain() {
+            if (listener != null && listener.isOpen()) listener.config().setAutoRead(true);
+            else if (nowNanos >= bindAt) listen();
+        }
+
+        private void listen() {
+            bindAt = nowNanos + BIND_AGAIN_NANOS;
+            try {
+                Channel channel = kind.newListener();
+                channel.pipeline().addLast(new Acceptor(this));
+                // on the loop, both steps are complete when they return
+                if (!loop.register(channel).isSuccess()) return;
+                ChannelFuture bound = channel.bind(address);
+                if (bound.isSuccess()) {
+                    listener = channel;
+                    return;
+                }
+                ChannelFuture unused = channel.close();
+                failed("listen", bound.cause());
+            } catch (ChannelException | OutOfMemoryError shortage) {
+                failed("listen", shortage);
+            }
+        }
+
+        void failed(String verb, Throwable cause) {
+            if (hasFailed) return;
+            hasFailed = true;
+            log.info(
+                    "cannot {} on the TCP port of the link {} ({}); until that works, other nodes may need longer to"
+                            + " notice the end of this process",
+                    verb,
+                    InterfaceAddresses.text(address),
+                    SocketErrors.root(cause).getMessage());
+        }
+
+        /** Closes the port first, so that it refuses when the peers ask. */
+        void close() {
+            if (listener != null) {
+                ChannelFuture unused = listener.close();
+            }
+            for (Connection each : List.copyOf(connections)) if (each.port == this) each.close();
+        }
+    }
+
+    private final class Acceptor extends ChannelInboundHandlerAdapter {
+        private final Port port;
+
+        Acceptor(Port port) {
+            this.port = port;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            Channel channel = (Channel) accepted;
+            if (!(channel.remoteAddress() instanceof InetSocketAddress from) || !isPeer.test(from.getAddress())) {
+                channel.unsafe().closeForcibly();
+                return;
+            }
+            if (connections.size() >= MAX_CONNECTIONS) connections.element().close();
+            Connection connection = new Connection(port, channel);
+            SocketBuffers.useTiny(channel);
+            channel.pipeline().addLast(connection);
+            if (loop.register(channel).isSuccess()) connections.add(connection);
+        }
+
+        /** Usually no descriptor is left. The kernel still accepts, and {@link Port#maintain} goes on. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            context.channel().config().setAutoRead(false);
+            port.failed("accept", cause);
+        }
+    }
+
+    private final class Connection extends ChannelInboundHandlerAdapter {
+        final Port port;
+        final long acceptedNanos = nowNanos;
+        private final Channel channel;
+        private int reads;
+
+        Connection(Port port, Channel channel) {
+            this.port = port;
+            this.channel = channel;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            ReferenceCountUtil.release(bytes);
+            if (++reads > MAX_READS) close();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
+            close();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            connections.remove(this);
+        }
+
+        void close() {
+            connections.remove(this);
+            ChannelFuture unused = channel.close();
+        }
+    }
+}
