@@ -2,9 +2,11 @@ package org.quorate.core.sim;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.RingView;
 import org.quorate.quorum.VoteQuorum;
 import org.quorate.sim.FaultPlan;
 import org.quorate.sim.SimNetwork;
@@ -13,6 +15,7 @@ import org.quorate.sim.Simulation;
 /** Whole simulated nodes that run only the given programs, and whose faults the test chooses. */
 public final class ScriptedCluster implements FaultPlan.Nodes {
     private final Map<Integer, SimulatedNode> nodes = new TreeMap<>();
+    private BiConsumer<Integer, RingView> onView = (node, view) -> {};
 
     /** Starts all nodes of {@code config}. {@code clockPpm} returns how fast the clock of a node is. */
     public ScriptedCluster(
@@ -21,7 +24,24 @@ public final class ScriptedCluster implements FaultPlan.Nodes {
             ClusterConfig config,
             Function<Integer, Integer> clockPpm,
             Programs programs) {
-        Scenario scenario = Scenario.plain(config, Scenario.Wire.PATH);
+        this(simulation, network, config, clockPpm, programs, false);
+    }
+
+    /** Starts all nodes, with knet between them or with plain packets. */
+    public ScriptedCluster(
+            Simulation simulation,
+            SimNetwork network,
+            ClusterConfig config,
+            Function<Integer, Integer> clockPpm,
+            Programs programs,
+            boolean usesKnet) {
+        Scenario scenario = Scenario.plain(config, usesKnet ? Scenario.Wire.KNET : Scenario.Wire.PATH);
+        NodeObserver observer = new NodeObserver() {
+            @Override
+            public void viewInstalled(int node, RingView view, long durableSequence) {
+                onView.accept(node, view);
+            }
+        };
         for (int id : scenario.ids()) {
             SimulatedNode node = new SimulatedNode(
                     simulation,
@@ -31,12 +51,22 @@ public final class ScriptedCluster implements FaultPlan.Nodes {
                     new VoteQuorum(),
                     clockPpm.apply(id),
                     false,
-                    new NodeObserver() {},
+                    observer,
                     Sabotage.NONE);
             node.install(programs);
             nodes.put(id, node);
             node.start();
         }
+    }
+
+    /** Sets what runs when a node installs a view. */
+    public void onView(BiConsumer<Integer, RingView> listener) {
+        onView = listener;
+    }
+
+    /** The transport of {@code node} reports that the process of {@code peer} has ended. */
+    public void peerGone(int node, int peer) {
+        nodes.get(node).peerGone(peer);
     }
 
     /** Whether all nodes are in one ring. */

@@ -1,5 +1,7 @@
 package org.quorate.core.store;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +26,7 @@ import org.quorate.core.store.replica.ReplicaEngine;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.replica.SmallReplica;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.store.tree.TreeCommand;
 
 /** One simulated node's disk, and in each life of the node a replica with a client. */
 final class SimulatedStore {
@@ -41,6 +44,7 @@ final class SimulatedStore {
     private @Nullable Tree changed;
 
     long hangsUntilNanos;
+    long leastWriteNanos;
 
     private @Nullable Life life;
 
@@ -104,6 +108,16 @@ final class SimulatedStore {
     /** Checks the result of the run. */
     void finish() {
         if (life != null) life.client.checkEphemeral(life.data.tree(), id);
+    }
+
+    CompletableFuture<?> put(int bytes) {
+        String value = all.truth.newValue() + "x".repeat(bytes);
+        TreeCommand change = TreeCommand.of(Transaction.begin().put("value", value));
+        return requireNonNull(life).requests.commit(change, Duration.ofMinutes(10));
+    }
+
+    int sequencer() {
+        return requireNonNull(life).engine.status().sequencer().map(NodeId::value).orElse(0);
     }
 
     boolean isServing() {
@@ -203,7 +217,8 @@ final class SimulatedStore {
             boolean isNewCheckpoint =
                     next.checkpoint().position() != state.checkpoint().position();
             changed = isNewCheckpoint ? data.tree() : tree;
-            all.simulation.after(Math.max(all.writeNanos(), hangsUntilNanos - all.simulation.nowNanos()), () -> {
+            long nanos = Math.max(all.writeNanos(), leastWriteNanos);
+            all.simulation.after(Math.max(nanos, hangsUntilNanos - all.simulation.nowNanos()), () -> {
                 if (life != this) return;
                 becomeDurable();
                 group.loop().execute(written);

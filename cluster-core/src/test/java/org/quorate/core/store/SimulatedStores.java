@@ -146,6 +146,21 @@ public final class SimulatedStores implements Programs {
         store(node).hangsUntilNanos = simulation.nowNanos() + nanos;
     }
 
+    /** Lets each later transaction of a node take at least this long. */
+    public void slowDisk(int node, long nanos) {
+        store(node).leastWriteNanos = nanos;
+    }
+
+    /** Commits a value of this size at a running node. Call it on that node's loop. */
+    public CompletableFuture<?> put(int node, int bytes) {
+        return store(node).put(bytes);
+    }
+
+    /** Returns the sequencer as a running node knows it; 0 if the ring orders. */
+    public int sequencer(int node) {
+        return store(node).sequencer();
+    }
+
     /** Replaces the disk of a node that is off. */
     public void loseDisk(int node) {
         store(node).loseDisk(newId());

@@ -71,13 +71,23 @@ final class LeaseWorld implements SimulatedStores.Holders {
             Function<Integer, Integer> clockPpm,
             boolean hasExactClocks,
             PlantedFault fault) {
+        this(simulation, config, clockPpm, hasExactClocks, fault, false);
+    }
+
+    LeaseWorld(
+            Simulation simulation,
+            ClusterConfig config,
+            Function<Integer, Integer> clockPpm,
+            boolean hasExactClocks,
+            PlantedFault fault,
+            boolean usesKnet) {
         this.simulation = simulation;
         this.fault = fault;
         times = LeaseTimes.of(config, Optional.empty());
         nodes = config.nodes().stream().map(each -> each.id().value()).toList();
         network = new SimNetwork(simulation, 1);
         stores = new SimulatedStores(simulation, new TreeMap<>(Map.of(1, config)), this, hasExactClocks);
-        cluster = new ScriptedCluster(simulation, network, config, clockPpm, stores);
+        cluster = new ScriptedCluster(simulation, network, config, clockPpm, stores, usesKnet);
         simulation.invariant("AT_ONCE", () -> {
             for (Request each : held) check(!each.isAtOnce() || each.app.group.isQuorate(), "held without quorum");
         });
