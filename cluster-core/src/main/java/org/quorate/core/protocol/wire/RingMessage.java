@@ -22,7 +22,8 @@ import java.nio.ByteBuffer;
  * <p>Immutable, except for the packet inside a {@link Mcast}. The constructors reject what a peer would reject, with
  * {@link IllegalArgumentException}.
  */
-public sealed interface RingMessage permits Token, Mcast, MergeDetect, Join, CommitToken, HoldCancel, SilenceReport {
+public sealed interface RingMessage
+        permits Token, Mcast, MergeDetect, Join, CommitToken, HoldCancel, SilenceReport, HealthReport {
     /** Returns the node that made the message; unsigned. For a token it is the last hop, for a leave message 0. */
     int nodeId();
 
@@ -50,8 +51,10 @@ public sealed interface RingMessage permits Token, Mcast, MergeDetect, Join, Com
             case RingLayout.TYPE_MERGE_DETECT -> MergeDetect.decode(in);
             case RingLayout.TYPE_JOIN -> Join.decode(in);
             case RingLayout.TYPE_COMMIT_TOKEN -> CommitToken.decode(in);
-            case RingLayout.TYPE_HOLD_CANCEL ->
-                SilenceReport.matches(in) ? SilenceReport.decode(in) : HoldCancel.decode(in);
+            case RingLayout.TYPE_HOLD_CANCEL -> {
+                if (!SilenceReport.matches(in)) yield HoldCancel.decode(in);
+                yield HealthReport.matches(in) ? HealthReport.decode(in) : SilenceReport.decode(in);
+            }
             default -> Parsed.malformed(DropReason.RING_TYPE);
         };
     }

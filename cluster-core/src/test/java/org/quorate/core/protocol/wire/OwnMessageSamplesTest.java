@@ -39,6 +39,32 @@ class OwnMessageSamplesTest {
     }
 
     @Test
+    void healthReportsAndMarks() {
+        HealthReport report = new HealthReport(
+                2,
+                0,
+                0x01020304,
+                0x1122334400000007L,
+                HealthReport.ASKS | HealthReport.OVERDUE,
+                40_000,
+                new HealthReport.Ring(44, 0b111, 48, 1068),
+                0b110,
+                0b001,
+                new HealthReport.Store(0b111, 3, 1),
+                new HealthReport.Choice(44, 0b110, 815, 0b110),
+                List.of(5L, 0L, 6L));
+        Samples samples = Samples.of("health-report", 1);
+        samples.assertWritten("three-nodes", report.encode());
+        samples.assertRead("three-nodes", Parsed.ok(report), RingMessage::decode);
+
+        Join join = new Join(2, 0, 2, List.of(1, 2), List.of(1), 44);
+        samples.assertWritten("marked-join", HealthMark.append(join.encode(), 0x01020304));
+        samples.assertRead("marked-join", Parsed.ok(join), RingMessage::decode);
+        assertThat(HealthMark.read(samples.bytes("marked-join"))).hasValue(0x01020304);
+        assertThat(HealthMark.read(join.encode())).isEmpty();
+    }
+
+    @Test
     void directPackets() {
         Samples.of("direct-packet", 1)
                 .assertBothWays(
