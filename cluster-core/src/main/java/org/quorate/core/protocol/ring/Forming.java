@@ -77,7 +77,7 @@ final class Forming {
         committedAtNanos = state.nowNanos;
         state.deadlines.cancel(Timer.JOIN);
         state.deadlines.cancel(Timer.CONSENSUS);
-        out.add(new RingEffect.Persist(state.ringId.sequence()));
+        state.reservation.require(state.ringId.sequence(), out);
         sendOn(filled, out);
         state.armToken();
         state.armRetransmit();

@@ -82,6 +82,16 @@ final class Gathering {
         return Math.min(wanted, Math.min(MAX_PAUSE_NANOS, state.timers.consensusNanos() / PAUSES_PER_CONSENSUS));
     }
 
+    /** Looks for a ring of {@code nodes}, and gives up all other candidates. */
+    void steer(List<Integer> nodes, String why, Effects<RingEffect> out) {
+        state.count("ring.steered");
+        if (state.phase != RingPhase.OPERATIONAL) out.add(RingEffect.note(false, why));
+        if (state.phase == RingPhase.RECOVERY) forming.abandonRecovery();
+        for (int node : nodes) if (state.candidates.hasRoomFor(node)) state.candidates.add(node);
+        for (int node : state.candidates.alive()) if (!nodes.contains(node)) state.candidates.fail(node);
+        enter(why, out);
+    }
+
     /** Continues alone: this node no longer receives anything from the others. */
     void enterUnableToReceive(Effects<RingEffect> out) {
         cannotReceive = true;
@@ -145,7 +155,8 @@ final class Gathering {
         return true;
     }
 
-    void onJoin(Join join, Effects<RingEffect> out) {
+    /** Handles a join. Its failed list counts only if its sender is among the {@code believed}. */
+    void onJoin(Join join, List<Integer> believed, Effects<RingEffect> out) {
         if (Long.compareUnsigned(join.ringSeq(), state.highestRingSeq) > 0) state.highestRingSeq = join.ringSeq();
         int from = join.systemFrom();
         if (state.isOutdated(from, join.ringSeq()) || state.candidates.isOvertaken(join)) {
@@ -154,11 +165,11 @@ final class Gathering {
         }
         switch (state.phase) {
             case OPERATIONAL -> {
-                if (!join.failed().contains(state.self)) consider(join, out);
+                if (!join.failed().contains(state.self)) consider(join, believed, out);
             }
             case GATHER -> {
                 if (isSettled(join)) state.count("drop.ring.outdated");
-                else consider(join, out);
+                else consider(join, believed, out);
             }
             case COMMIT, RECOVERY -> {
                 if (!state.newMembers.contains(from)) return;
@@ -170,7 +181,7 @@ final class Gathering {
                 if (fresh && !join.failed().containsAll(state.candidates.failed()))
                     state.candidates.reset(state.newMembers);
                 // Lists only grow: a sender with more than was agreed on will not accept the commit token.
-                boolean refuses = state.candidates.consider(join, state.members) == Candidates.Verdict.CHANGED;
+                boolean refuses = state.candidates.consider(join, believed) == Candidates.Verdict.CHANGED;
                 if (!fresh && !refuses) return;
                 if (state.phase == RingPhase.RECOVERY) forming.abandonRecovery();
                 enter("node " + from + " restarted the membership protocol while the ring was being formed", out);
@@ -190,9 +201,9 @@ final class Gathering {
                 && state.nowNanos - state.formedAtNanos < state.timers.joinNanos();
     }
 
-    private void consider(Join join, Effects<RingEffect> out) {
+    private void consider(Join join, List<Integer> believed, Effects<RingEffect> out) {
         Candidates candidates = state.candidates;
-        Candidates.Verdict verdict = candidates.consider(join, state.members);
+        Candidates.Verdict verdict = candidates.consider(join, believed);
         if (verdict == Candidates.Verdict.CHANGED) {
             enter("node " + join.systemFrom() + (join.isLeave() ? " leaves" : " knows other nodes"), out);
             return;

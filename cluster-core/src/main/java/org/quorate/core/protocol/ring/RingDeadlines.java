@@ -53,6 +53,11 @@ final class RingDeadlines {
         if (isSet(timer)) due[timer.ordinal()] += nanos;
     }
 
+    /** Lets a timer that is set fire no earlier than {@code atNanos}. */
+    void notBefore(Timer timer, long atNanos) {
+        due[timer.ordinal()] = Math.max(due[timer.ordinal()], atNanos);
+    }
+
     void clear() {
         Arrays.fill(due, OFF);
     }

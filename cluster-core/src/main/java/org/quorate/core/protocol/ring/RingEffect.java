@@ -29,6 +29,9 @@ public sealed interface RingEffect {
     /** Writes the ring sequence to disk before any later effect is performed. */
     record Persist(long ringSequence) implements RingEffect {}
 
+    /** Writes the ring sequence to disk in the background. {@link RingInput.Reserved} follows. */
+    record Reserve(long ringSequence) implements RingEffect {}
+
     /** Delivers the next message of the agreed order. */
     record Deliver(Mcast message) implements RingEffect {}
 

@@ -40,7 +40,7 @@ import org.quorate.engine.Engine;
  * membership protocol, 1995. Differs from Corosync 3.1.7: only an accepted token releases messages, and the recovery
  * counters start at zero for each recovery.
  */
-public final class RingEngine implements Engine<RingInput, RingEffect> {
+public final class RingEngine implements Engine<RingInput, RingEffect>, RingStatus {
     private final RingState state;
     private final PauseCheck pauseCheck;
     private final Forming forming;
@@ -74,6 +74,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         this.tokenPassing = new TokenPassing(state, forming, gathering, pauseCheck);
     }
 
+    @Override
     public RingPhase phase() {
         return state.phase;
     }
@@ -83,9 +84,44 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         return state.ringId;
     }
 
-    /** Returns the members of the last operational ring, ascending. */
+    @Override
     public List<Integer> members() {
         return state.members;
+    }
+
+    @Override
+    public long lastSequence() {
+        return state.oldRingId.sequence();
+    }
+
+    @Override
+    public long highestSequence() {
+        return state.highestRingSeq;
+    }
+
+    @Override
+    public long reservedSequence() {
+        return state.reservation.durable();
+    }
+
+    @Override
+    public List<Integer> candidates() {
+        return state.candidates.alive();
+    }
+
+    @Override
+    public List<Integer> givenUp() {
+        return state.candidates.failed();
+    }
+
+    @Override
+    public long tokenDueNanos() {
+        return state.tokenDueNanos;
+    }
+
+    @Override
+    public long tokenBeforeLastNanos() {
+        return state.tokenBeforeLastNanos;
     }
 
     /** Returns whether {@code join} has valid node ids, and is not from before a ring with its sender. */
@@ -96,7 +132,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
                 && !state.isOutdated(join.systemFrom(), join.ringSeq());
     }
 
-    /** Returns whether only sync frames may be sent. */
+    @Override
     public boolean isSyncing() {
         return state.syncing;
     }
@@ -153,6 +189,16 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             tokenPassing.awaitRoundTrip(out);
         } else if (input instanceof RingInput.SyncComplete complete) {
             if (complete.ringId().equals(state.oldRingId)) state.syncing = false;
+        } else if (input instanceof RingInput.Trusted trusted) {
+            if (isRunning()) onJoin(trusted.join(), List.of(trusted.join().systemFrom()), out);
+        } else if (input instanceof RingInput.Steer steer) {
+            if (isRunning()) gathering.steer(steer.nodes(), steer.why(), out);
+        } else if (input instanceof RingInput.AwaitToken await) {
+            if (state.phase == RingPhase.OPERATIONAL) state.deadlines.notBefore(Timer.TOKEN, await.untilNanos());
+        } else if (input instanceof RingInput.Reserve reserve) {
+            state.reservation.raise(reserve.ringSequence(), out);
+        } else if (input instanceof RingInput.Reserved reserved) {
+            state.reservation.written(reserved.ringSequence());
         } else if (input instanceof RingInput.PeerReachable peer) {
             peerReachable(peer.node(), out);
         } else if (input instanceof RingInput.PeerGone gone) {
@@ -163,7 +209,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             start(start.savedSequence(), out);
         } else if (input instanceof RingInput.Discarded discarded) {
             Join join = pauseCheck.discarded(discarded.messages(), out);
-            if (join != null) gathering.onJoin(join, out);
+            if (join != null) gathering.onJoin(join, state.members, out);
         } else if (input instanceof RingInput.Reconfigured changed) {
             state.config = changed.config();
             state.timers = changed.timers();
@@ -194,6 +240,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         if (state.phase != RingPhase.IDLE) throw new IllegalStateException("the ring engine was started twice");
         state.ringId = new RingId(state.self, savedSequence + 1);
         state.highestRingSeq = state.ringId.sequence();
+        state.reservation.start(savedSequence);
         pauseCheck.stamp();
         gathering.enter("start", out);
     }
@@ -235,7 +282,7 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
             if (mcast.ringId().equals(state.ringId)) tokenPassing.onMcast(mcast, out);
             else gathering.onForeign(mcast.systemFrom(), mcast.ringId(), "message", out);
         } else if (message instanceof Join join) {
-            if (gathering.isCredible(join) && !pauseCheck.defer(join, out)) gathering.onJoin(join, out);
+            onJoin(join, state.members, out);
         } else if (message instanceof CommitToken token) {
             forming.onCommitToken(token, out);
         } else if (message instanceof MergeDetect merge) {
@@ -246,6 +293,10 @@ public final class RingEngine implements Engine<RingInput, RingEffect> {
         } else if (message instanceof SilenceReport report) {
             silentMembers.onReport(report);
         }
+    }
+
+    private void onJoin(Join join, List<Integer> believed, Effects<RingEffect> out) {
+        if (gathering.isCredible(join) && !pauseCheck.defer(join, out)) gathering.onJoin(join, believed, out);
     }
 
     private void fire(Timer timer, Effects<RingEffect> out) {

@@ -8,6 +8,7 @@ import org.quorate.RingId;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.wire.Join;
 import org.quorate.core.protocol.wire.RingMessage;
 
 /** An event that a {@link RingEngine} handles. */
@@ -21,6 +22,21 @@ public sealed interface RingInput {
 
     /** A well-formed message from the transport. */
     record Received(RingMessage message) implements RingInput {}
+
+    /** A join whose failed list is to be believed, also if its sender was not in this node's last ring. */
+    record Trusted(Join join) implements RingInput {}
+
+    /** Looks for a ring of these nodes, and gives up all others in one join. {@code why} is for the log. */
+    record Steer(List<Integer> nodes, String why) implements RingInput {}
+
+    /** The token of the operational ring is not lost before this time. */
+    record AwaitToken(long untilNanos) implements RingInput {}
+
+    /** Raises the sequence on disk ahead of time, so that the rings up to it form without a write. */
+    record Reserve(long ringSequence) implements RingInput {}
+
+    /** The answer to {@link RingEffect.Reserve}. */
+    record Reserved(long ringSequence) implements RingInput {}
 
     /** Frames are waiting in the {@link FrameSource}. A token that is being held has to be released. */
     record FramesWaiting() implements RingInput {}

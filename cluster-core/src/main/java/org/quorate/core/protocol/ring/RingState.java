@@ -28,6 +28,7 @@ final class RingState {
     final RingDeadlines deadlines = new RingDeadlines();
     final EarlyRepeats earlyRepeats = new EarlyRepeats(deadlines);
     final MessageOrder order = new MessageOrder();
+    final Reservation reservation = new Reservation();
     final TokenVisit tokenVisit;
     final RingNumbers numbers;
     final Candidates candidates;
@@ -66,6 +67,12 @@ final class RingState {
 
     /** The number of accepted tokens. */
     long tokens;
+    /** When the last two were accepted. */
+    long lastTokenNanos;
+
+    long tokenBeforeLastNanos;
+    /** From when the next one is expected. */
+    long tokenDueNanos;
     /** The sequence of the last accepted token. */
     int lastTokenSeq;
     /** The token or commit token that was last sent or is being held. It is sent again if nothing follows. */

@@ -94,6 +94,9 @@ final class TokenPassing {
         if (!recovering) out.add(ACCEPTED);
         if (roundTrips.isAwaited()) continueRoundTrips(recovering, token.seq(), out);
         if (held) pauseCheck.stampUnlessPaused();
+        state.tokenBeforeLastNanos = state.lastTokenNanos;
+        state.lastTokenNanos = state.nowNanos;
+        state.tokenDueNanos = state.nowNanos + (held ? state.timers.holdNanos() : 0);
         state.armToken();
         state.armRetransmit();
         if (!forward) state.deadlines.set(Timer.HOLD, state.nowNanos + state.timers.holdNanos());
@@ -147,6 +150,7 @@ final class TokenPassing {
     void onHoldCancel(HoldCancel cancel, Effects<RingEffect> out) {
         if (!cancel.ringId().equals(state.ringId)) return;
         state.unchangedTokens = 0;
+        expectTokenNow();
         if (state.isRepresentative() && state.phase != RingPhase.GATHER && state.lastToken != null) {
             state.resendToken(out);
             // Repeated cancels must not put off the repeat that goes over all links.
@@ -163,8 +167,13 @@ final class TokenPassing {
         wanted = true;
         if (!mayBeHeld) return;
         held = false;
+        expectTokenNow();
         cancelHold(out);
         state.earlyRepeats.asked(state.nowNanos);
+    }
+
+    private void expectTokenNow() {
+        state.tokenDueNanos = Math.min(state.tokenDueNanos, state.nowNanos);
     }
 
     /** Repeats what may have been lost: the token, over its usual link, and this node's hold cancel. */
