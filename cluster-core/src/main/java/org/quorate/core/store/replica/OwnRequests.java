@@ -63,6 +63,11 @@ final class OwnRequests {
         return isAllowed;
     }
 
+    /** Returns the number of the oldest request that was sent and is not decided; 0 if there is none. */
+    long oldest() {
+        return sent.isEmpty() ? 0 : sent.firstKey();
+    }
+
     void submit(long nowNanos, ReplicaInput.Submit submitted) {
         Open open = new Open(submitted, nowNanos + submitted.timeoutNanos());
         unsent.add(open);

@@ -55,6 +55,11 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
 
     private long nextCheckpoint;
 
+    /** When the last transaction ended, and how long it took. */
+    private long writtenNanos;
+
+    private long lastWriteNanos;
+
     /** When the replica may join the group again; {@link #NEVER} while it is a member. */
     private long joinDeadline = NEVER;
 
@@ -121,6 +126,44 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         return replica.id;
     }
 
+    /** Returns the node that orders the entries; empty if the ring does. */
+    public Optional<NodeId> sequencer() {
+        return session == null ? Optional.empty() : session.sequencer();
+    }
+
+    /** Returns the nodes of the voters, except for those that are present with another replica. */
+    public List<NodeId> votingNodes() {
+        SortedMap<UUID, NodeId> present = session == null ? Electorate.NOBODY : session.reporters();
+        return voters().entrySet().stream()
+                .filter(voter -> present.containsKey(voter.getKey()) || !present.containsValue(voter.getValue()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** Returns the number of all voters. */
+    public int voterCount() {
+        return voters().size();
+    }
+
+    private SortedMap<UUID, NodeId> voters() {
+        boolean isStarted = session != null && session.agreement().isStarted();
+        return (session != null && isStarted ? session.agreement().electorate() : replica.electorate()).voters();
+    }
+
+    /** Returns the number of this node's oldest request that was sent and is not decided; 0 if there is none. */
+    public long oldestRequest() {
+        return replica.requests.oldest();
+    }
+
+    /** Returns how long the present transaction or a recent last one has taken, whichever is longer. */
+    public long diskNanos(long nowNanos) {
+        return Math.max(writingNanos(nowNanos), nowNanos - writtenNanos < 2 * DISK_TIMEOUT_NANOS ? lastWriteNanos : 0);
+    }
+
+    private long writingNanos(long nowNanos) {
+        return diskDeadline == NEVER ? 0 : nowNanos - (diskDeadline - DISK_TIMEOUT_NANOS);
+    }
+
     /** Returns the position of the last applied entry. */
     public long applied() {
         return replica.applied.position();
@@ -147,7 +190,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         else if (input instanceof ReplicaInput.Direct message) onDirect(nowNanos, message, out);
         else if (input instanceof ReplicaInput.Sending) mark(out);
         else if (input instanceof ReplicaInput.AllowDirect now) allowsDirect = now.isAllowed();
-        else if (input instanceof ReplicaInput.Written) onWritten(out);
+        else if (input instanceof ReplicaInput.Written) onWritten(nowNanos, out);
         else if (input instanceof ReplicaInput.Submit submitted) replica.requests.submit(nowNanos, submitted);
         else if (input instanceof ReplicaInput.Read read)
             replica.reads.add(new Caller(read.ticket(), nowNanos + read.timeoutNanos()), out);
@@ -195,7 +238,9 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         if (session != null) session.mark(out);
     }
 
-    private void onWritten(Effects<ReplicaEffect> out) {
+    private void onWritten(long nowNanos, Effects<ReplicaEffect> out) {
+        lastWriteNanos = writingNanos(nowNanos);
+        writtenNanos = nowNanos;
         LogChange change = replica.log.written();
         diskDeadline = NEVER;
         if (change != null && session != null) session.written(change, out);
