@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
@@ -21,6 +22,8 @@ import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.group.GroupService;
+import org.quorate.core.protocol.health.HealthEngine;
+import org.quorate.core.protocol.health.HealthInput;
 import org.quorate.core.protocol.pack.Packer;
 import org.quorate.core.protocol.pack.Unpacker;
 import org.quorate.core.protocol.ring.RingEffect;
@@ -79,10 +82,12 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     private final NodeReload reload;
     private final GracefulLeave gracefulLeave;
     private final UnknownNodes unknownNodes;
+    private final Supplier<HealthEngine> healthEngine;
     private final Backpressure backpressure = new Backpressure();
     private final Map<String, Long> counters = new TreeMap<>();
     private final Deque<RingEffect> ringEffects = new ArrayDeque<>();
     private final Effects<RingEffect> fromRing = ringEffects::add;
+    private final NodeHealth health = new NodeHealth(this::stepRing, fromRing);
 
     private RingId ringId = RingId.NONE;
     private List<Integer> members = List.of();
@@ -128,7 +133,10 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         this.reloads = new Reloads(self.value(), config);
         ConfigVersionService configVersion = new ConfigVersionService(self.value(), config.configVersion());
         this.unknownNodes = new UnknownNodes(self.value(), listed, timers);
-        this.reload = new NodeReload(ring, fromRing, reloads, configVersion, quorum, unknownNodes, self, timers);
+        this.reload =
+                new NodeReload(ring, fromRing, reloads, configVersion, quorum, unknownNodes, health, self, timers);
+        this.healthEngine = () -> new HealthEngine(
+                self.value(), config, ring, () -> quorum.state().isQuorate(), random.nextInt());
         this.gracefulLeave = new GracefulLeave(ring, packer, groups, quorum);
         add(configVersion);
         add(new ControlService(self.value(), reloads));
@@ -147,6 +155,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         Map<String, Long> all = new TreeMap<>(counters);
         all.putAll(ring.counters());
         all.putAll(quorum.counters());
+        if (health.reports() > 0) all.put("ring.health-reports", health.reports());
         all.put("pack.skipped-frames", unpacker.skippedFrames());
         all.put("pack.waiting-bytes", packer.waitingBytes());
         all.put("ring.backpressure-given-up", backpressure.givenUp());
@@ -167,7 +176,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     public long deadlineNanos() {
         if (stopped) return Long.MAX_VALUE;
         long services = Math.min(quorum.deadlineNanos(), reloads.deadlineNanos());
-        services = Math.min(services, backpressure.deadlineNanos());
+        services = Math.min(services, Math.min(backpressure.deadlineNanos(), health.deadlineNanos()));
         return Math.min(gracefulLeave.deadlineNanos(), Math.min(ring.deadlineNanos(), services));
     }
 
@@ -175,9 +184,11 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     public void tick(long now, Effects<NodeEffect> out) {
         if (stopped) return;
         nowNanos = now;
+        health.observe(now);
         if (gracefulLeave.deadlineNanos() <= now) leaveRing(out);
         if (backpressure.deadlineNanos() <= now) backpressure.giveUp(this::stepRing, out);
         ring.tick(now, fromRing);
+        health.tick(now);
         performRingEffects(out);
         if (!stopped && quorum.deadlineNanos() <= now) tickQuorum(out);
         if (!stopped && reloads.deadlineNanos() <= now) reloads.tick(now, serviceEffects(out));
@@ -195,17 +206,25 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     public void step(long now, NodeInput input, Effects<NodeEffect> out) {
         if (stopped) return;
         nowNanos = now;
+        health.observe(now);
         if (input instanceof NodeInput.Packet packet) {
             onPacket(packet.bytes(), out);
         } else if (input instanceof NodeInput.Send send) {
             onSend(send, out);
         } else if (input instanceof NodeInput.Start start) {
             stepRing(new RingInput.Start(start.savedRingSequence()));
+        } else if (input instanceof NodeInput.WatchHealth) {
+            if (quorum.id() == ServiceHeader.VOTEQUORUM) health.use(healthEngine.get());
+        } else if (input instanceof NodeInput.StoreAnswered store) {
+            health.step(now, new HealthInput.Store(store.progress()));
+        } else if (input instanceof NodeInput.Reserved reserved) {
+            stepRing(new RingInput.Reserved(reserved.ringSequence()));
         } else if (input instanceof NodeInput.GiveWay) {
             unknownNodes.giveWay();
         } else if (input instanceof NodeInput.PeerReachable reachable) {
             stepRing(new RingInput.PeerReachable(reachable.peer().value()));
         } else if (input instanceof NodeInput.PeerGone gone) {
+            health.step(now, new HealthInput.PeerGone(gone.peer().value()));
             stepRing(new RingInput.PeerGone(gone.peer().value(), "the process of node " + gone.peer() + " has ended"));
         } else if (input instanceof NodeInput.HostsSilent silent) {
             stepRing(new RingInput.HostsSilent(silent.silences()));
@@ -279,9 +298,14 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             count("drop.ring.standing-aside");
             if (message instanceof Join join && waitsForThisNode(join))
                 sendAnyway(new RingInput.Decline(join.procs()), out);
-        } else if (!(message instanceof Join join && givesWay(join, out))) {
-            stepRing(new RingInput.Received(message));
+            return;
         }
+        HealthEngine.Verdict verdict = health.screen(nowNanos, message, bytes);
+        if (verdict == HealthEngine.Verdict.DROP) count("drop.ring.left-out");
+        else if (!(message instanceof Join join)) stepRing(new RingInput.Received(message));
+        else if (!givesWay(join, out))
+            stepRing(
+                    verdict == HealthEngine.Verdict.TRUST ? new RingInput.Trusted(join) : new RingInput.Received(join));
     }
 
     private boolean waitsForThisNode(Join join) {
@@ -355,17 +379,15 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
 
     private void perform(RingEffect effect, Effects<NodeEffect> out) {
         if (effect instanceof RingEffect.Pass pass) {
-            pass(pass.effect(), out);
+            pass(health.marked(pass.effect()), out);
         } else if (effect instanceof RingEffect.Deliver delivery) {
             onFrame(delivery.message(), out);
         } else if (effect instanceof RingEffect.TokenAccepted) {
             out.add(new NodeEffect.TokenAccepted(nowNanos));
         } else if (effect instanceof RingEffect.Persist persist) {
-            byte[] value = ByteBuffer.allocate(Long.BYTES)
-                    .order(java.nio.ByteOrder.LITTLE_ENDIAN)
-                    .putLong(persist.ringSequence())
-                    .array();
-            out.add(new NodeEffect.Persist(ringFile, value));
+            out.add(new NodeEffect.Persist(ringFile, bytesOf(persist.ringSequence())));
+        } else if (effect instanceof RingEffect.Reserve reserve) {
+            out.add(new NodeEffect.Reserve(ringFile, bytesOf(reserve.ringSequence()), reserve.ringSequence()));
         } else if (effect instanceof RingEffect.TransitionalConfiguration change) {
             out.add(new NodeEffect.OrderEnded());
             packer.clearSync();
@@ -380,6 +402,13 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         } else {
             throw new IllegalArgumentException("unknown effect " + effect);
         }
+    }
+
+    private static byte[] bytesOf(long ringSequence) {
+        return ByteBuffer.allocate(Long.BYTES)
+                .order(java.nio.ByteOrder.LITTLE_ENDIAN)
+                .putLong(ringSequence)
+                .array();
     }
 
     private void onMembership(RingEffect.RegularConfiguration change, Effects<NodeEffect> out) {

@@ -3,18 +3,32 @@ package org.quorate.core.protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeId;
+import org.quorate.core.protocol.health.StoreProgress;
 import org.quorate.spi.QuorumEngine;
 
 /** An event that a {@link NodeEngine} handles. */
 public sealed interface NodeInput {
     /**
-     * The transport is open: the engine starts. This is the first input and comes once.
+     * The transport is open: the engine starts. This is the first input but for {@link WatchHealth}, and comes once.
      *
      * @param savedRingSequence the sequence from the state store, 0 if there is none
      */
     record Start(long savedRingSequence) implements NodeInput {}
+
+    /**
+     * The node is to keep sick nodes from stopping the majority; see {@link org.quorate.core.protocol.health.HealthEngine}.
+     * Precedes {@link Start}. Without it, or with another quorum provider than votequorum, Totem decides alone.
+     */
+    record WatchHealth() implements NodeInput {}
+
+    /** The answer to {@link org.quorate.core.protocol.effect.NodeEffect.AskStore}; empty on a node without a store. */
+    record StoreAnswered(Optional<StoreProgress> progress) implements NodeInput {}
+
+    /** The answer to {@link org.quorate.core.protocol.effect.NodeEffect.Reserve}: the value is durable. */
+    record Reserved(long ringSequence) implements NodeInput {}
 
     /** The node is to stop rather than disturb nodes that list one that it does not know. Follows {@link Start}. */
     record GiveWay() implements NodeInput {}

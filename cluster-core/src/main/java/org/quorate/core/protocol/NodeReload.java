@@ -9,6 +9,7 @@ import org.quorate.RingId;
 import org.quorate.core.config.ConfigDifference;
 import org.quorate.core.config.RingTimers;
 import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.health.HealthInput;
 import org.quorate.core.protocol.ring.RingEffect;
 import org.quorate.core.protocol.ring.RingEngine;
 import org.quorate.core.protocol.ring.RingInput;
@@ -30,6 +31,7 @@ final class NodeReload {
     private final ConfigVersionService configVersion;
     private final QuorumService quorum;
     private final UnknownNodes unknownNodes;
+    private final NodeHealth health;
     private final NodeId self;
     private RingTimers timers;
 
@@ -48,6 +50,7 @@ final class NodeReload {
             ConfigVersionService configVersion,
             QuorumService quorum,
             UnknownNodes unknownNodes,
+            NodeHealth health,
             NodeId self,
             RingTimers timers) {
         this.ring = ring;
@@ -56,6 +59,7 @@ final class NodeReload {
         this.configVersion = configVersion;
         this.quorum = quorum;
         this.unknownNodes = unknownNodes;
+        this.health = health;
         this.self = self;
         this.timers = timers;
     }
@@ -102,6 +106,7 @@ final class NodeReload {
         List<NodeId> listed = inForce.nodes().stream().map(NodeConfig::id).toList();
         ring.step(now, new RingInput.Reconfigured(inForce.totem(), timers, listed), ringEffects);
         unknownNodes.reconfigured(now, listed, timers);
+        health.step(now, new HealthInput.Reconfigured(inForce));
         configVersion.changed(inForce.configVersion(), services);
         if (difference.quorum()) {
             QuorumSettings settings = new QuorumSettings(self, inForce.nodes(), inForce.quorumOptions(), Map.of());

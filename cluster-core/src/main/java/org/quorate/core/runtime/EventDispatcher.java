@@ -16,6 +16,7 @@ import org.quorate.ReloadReport;
 import org.quorate.View;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
+import org.quorate.core.protocol.health.StoreProgress;
 import org.quorate.core.runtime.callback.CallbackQueue;
 import org.quorate.core.runtime.group.LocalGroups;
 import org.quorate.core.runtime.loop.DriverListener;
@@ -185,6 +186,11 @@ final class EventDispatcher implements DriverListener {
     @Override
     public void paused(Duration atLeast) {
         listeners.post(each -> each.onPause(atLeast));
+    }
+
+    @Override
+    public Optional<StoreProgress> storeProgress() {
+        return groups.store().progress();
     }
 
     @Override

@@ -185,6 +185,18 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
     }
 
     @Override
+    public Optional<ReplicaGroup.Progress> progress() {
+        if (isClosed) return Optional.empty();
+        return Optional.of(new ReplicaGroup.Progress(
+                engine.isServing(),
+                engine.sequencer(),
+                engine.votingNodes(),
+                engine.voterCount(),
+                engine.oldestRequest(),
+                engine.diskNanos(group.loop().nowNanos())));
+    }
+
+    @Override
     public void beforeSending() {
         if (engine.isMarkDue()) accept(new ReplicaInput.Sending());
     }

@@ -35,6 +35,7 @@ class CheckerIsCheckedTest {
     @CsvSource({
         "LYING_DISK, after a ring with sequence",
         "SKIP_PERSIST, while its disk says",
+        "RESERVED_BEFORE_WRITTEN, while its disk says",
         "FORGET_RING_ID, after a ring with sequence",
         "DELIVER_TWICE, twice",
         "DROP_DELIVERY, together",

@@ -254,6 +254,13 @@ final class EvsChecker implements NodeObserver {
     }
 
     @Override
+    public void commits(int node, RingId ring, long durableSequence) {
+        check(
+                Long.compareUnsigned(durableSequence, ring.sequence()) >= 0,
+                "node " + node + " commits to " + ring + " while its disk says " + Long.toHexString(durableSequence));
+    }
+
+    @Override
     public void viewInstalled(int node, RingView view, long durableSequence) {
         Log log = log(node);
         String what = "node " + node + " installs " + view.ringId() + " " + view.members();

@@ -1,7 +1,10 @@
 package org.quorate.core.sim;
 
+import java.util.List;
+import org.quorate.Exclusion;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
+import org.quorate.RingId;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
@@ -30,6 +33,12 @@ interface NodeObserver {
 
     /** A view was installed; {@code durableSequence} is the ring sequence on the node's disk. */
     default void viewInstalled(int node, RingView view, long durableSequence) {}
+
+    /** A commit token was sent; {@code durableSequence} is the ring sequence on the node's disk. */
+    default void commits(int node, RingId ring, long durableSequence) {}
+
+    /** The node has another list of those who are left out. */
+    default void exclusionsChanged(int node, List<Exclusion> exclusions) {}
 
     /** The decision changed within a view. */
     default void quorumChanged(int node, QuorumState quorum) {}

@@ -8,6 +8,8 @@ public enum Sabotage {
     LYING_DISK,
     /** One node acknowledges every third write of a ring id without making it. */
     SKIP_PERSIST,
+    /** A reservation of ring sequences counts before it is on disk. */
+    RESERVED_BEFORE_WRITTEN,
     /** A process that starts again does not know which rings its node was in. */
     FORGET_RING_ID,
     /** One node hears some message twice. */

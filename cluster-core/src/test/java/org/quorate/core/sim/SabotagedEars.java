@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
+import org.quorate.RingId;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.spi.QuorumState;
 
@@ -154,6 +155,11 @@ final class SabotagedEars implements NodeObserver {
     @Override
     public void quorumChanged(int node, QuorumState quorum) {
         ears.quorumChanged(node, quorum);
+    }
+
+    @Override
+    public void commits(int node, RingId ring, long durableSequence) {
+        ears.commits(node, ring, durableSequence);
     }
 
     @Override

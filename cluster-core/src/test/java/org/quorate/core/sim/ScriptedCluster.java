@@ -1,11 +1,15 @@
 package org.quorate.core.sim;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.quorate.ClusterConfig;
+import org.quorate.Exclusion;
 import org.quorate.NodeId;
+import org.quorate.RingId;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.quorum.VoteQuorum;
 import org.quorate.sim.FaultPlan;
@@ -14,6 +18,17 @@ import org.quorate.sim.Simulation;
 
 /** Whole simulated nodes that run only the given programs, and whose faults the test chooses. */
 public final class ScriptedCluster implements FaultPlan.Nodes {
+    /**
+     * What the nodes are like.
+     *
+     * @param usesKnet whether knet is between them, or plain packets
+     * @param withoutRules the nodes that lack the rules of health, as daemons and earlier releases do
+     */
+    public record Setup(boolean usesKnet, Set<Integer> withoutRules) {
+        public static final Setup PLAIN_WIRE = new Setup(false, Set.of());
+    }
+
+    private final Map<Integer, List<Exclusion>> exclusions = new TreeMap<>();
     private final Map<Integer, SimulatedNode> nodes = new TreeMap<>();
     private BiConsumer<Integer, RingView> onView = (node, view) -> {};
 
@@ -24,22 +39,38 @@ public final class ScriptedCluster implements FaultPlan.Nodes {
             ClusterConfig config,
             Function<Integer, Integer> clockPpm,
             Programs programs) {
-        this(simulation, network, config, clockPpm, programs, false);
+        this(simulation, network, config, clockPpm, programs, Setup.PLAIN_WIRE);
     }
 
-    /** Starts all nodes, with knet between them or with plain packets. */
+    /** Starts all nodes in this setup. */
     public ScriptedCluster(
             Simulation simulation,
             SimNetwork network,
             ClusterConfig config,
             Function<Integer, Integer> clockPpm,
             Programs programs,
-            boolean usesKnet) {
-        Scenario scenario = Scenario.plain(config, usesKnet ? Scenario.Wire.KNET : Scenario.Wire.PATH);
+            Setup setup) {
+        Scenario scenario = Scenario.plain(config, setup.usesKnet ? Scenario.Wire.KNET : Scenario.Wire.PATH);
         NodeObserver observer = new NodeObserver() {
             @Override
             public void viewInstalled(int node, RingView view, long durableSequence) {
                 onView.accept(node, view);
+            }
+
+            @Override
+            public void commits(int node, RingId ring, long durableSequence) {
+                if (durableSequence < ring.sequence())
+                    throw new AssertionError("node " + node + " commits to " + ring + " above " + durableSequence);
+            }
+
+            @Override
+            public void started(int node, int life) {
+                exclusions.put(node, List.of());
+            }
+
+            @Override
+            public void exclusionsChanged(int node, List<Exclusion> all) {
+                exclusions.put(node, all);
             }
         };
         for (int id : scenario.ids()) {
@@ -54,6 +85,7 @@ public final class ScriptedCluster implements FaultPlan.Nodes {
                     observer,
                     Sabotage.NONE);
             node.install(programs);
+            node.healthRules(!setup.withoutRules.contains(id));
             nodes.put(id, node);
             node.start();
         }
@@ -67,6 +99,23 @@ public final class ScriptedCluster implements FaultPlan.Nodes {
     /** The transport of {@code node} reports that the process of {@code peer} has ended. */
     public void peerGone(int node, int peer) {
         nodes.get(node).peerGone(peer);
+    }
+
+    /** Sets whether later lives of a node have the rules of health. */
+    public void healthRules(int node, boolean has) {
+        nodes.get(node).healthRules(has);
+    }
+
+    /** Returns who is left out, as {@code node} has last reported it. */
+    public List<Exclusion> exclusions(int node) {
+        return exclusions.get(node);
+    }
+
+    /** Returns the sum of a counter over the last lives of all nodes. */
+    public long counter(String name) {
+        return nodes.values().stream()
+                .mapToLong(node -> node.counters().getOrDefault(name, 0L))
+                .sum();
     }
 
     /** Whether all nodes are in one ring. */

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException.Code;
+import org.quorate.Exclusion;
 import org.quorate.GroupChange;
 import org.quorate.GroupMember;
 import org.quorate.NodeConfig;
@@ -24,6 +25,9 @@ import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.OneLinkHost;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
+import org.quorate.core.protocol.wire.CommitToken;
+import org.quorate.core.protocol.wire.Parsed;
+import org.quorate.core.protocol.wire.RingMessage;
 import org.quorate.core.runtime.group.StoreGroup;
 import org.quorate.sim.EngineDriver;
 import org.quorate.sim.SimClock;
@@ -43,6 +47,8 @@ final class SimulatedNode implements OneLinkHost {
     static final List<String> GROUPS = List.of("load", "second", "third");
 
     private static final long SERVICE_NANOS = 10_000;
+    private static final int TYPE_AT = 3;
+    private static final int COMMIT_TOKEN = 4;
     private static final String MEMORY_PREFIX = "quorum/";
 
     /** What a crash does to writes under way. */
@@ -82,6 +88,7 @@ final class SimulatedNode implements OneLinkHost {
     private boolean leaving;
     private boolean comesBack;
     private boolean dropsProbes;
+    private boolean hasHealthRules = true;
     private long nextNumber;
     private int nextMember;
     private long damaged;
@@ -122,6 +129,11 @@ final class SimulatedNode implements OneLinkHost {
     /** Runs these in all later lives. */
     void install(Programs installed) {
         programs = installed;
+    }
+
+    /** Sets whether later lives have the rules of health. Without them, the node is like a daemon or an earlier release. */
+    void healthRules(boolean has) {
+        hasHealthRules = has;
     }
 
     /** Which life it is in, from 1. */
@@ -213,6 +225,7 @@ final class SimulatedNode implements OneLinkHost {
         newEngine.beforeEachInput(newGroup::before);
         observer.started(id(), life);
         network.attach(id(), this::received);
+        if (hasHealthRules) give(new NodeInput.WatchHealth());
         give(new NodeInput.Start(sabotage == Sabotage.FORGET_RING_ID && life > 1 ? 0 : durableSequence()));
         groups.clear();
         ending.clear();
@@ -390,6 +403,9 @@ final class SimulatedNode implements OneLinkHost {
 
     @Override
     public void send(NodeId target, byte[] packet) {
+        if (packet[TYPE_AT] == COMMIT_TOKEN
+                && RingMessage.decode(packet) instanceof Parsed.Ok<RingMessage> ok
+                && ok.value() instanceof CommitToken token) observer.commits(id(), token.ringId(), durableSequence());
         if (wire != null) wire.send(now(), target, packet);
     }
 
@@ -420,6 +436,35 @@ final class SimulatedNode implements OneLinkHost {
             if (failure != null) crash(DiskLoss.SOME);
             else holding.release();
         });
+    }
+
+    @Override
+    public void reserve(NodeEffect.Reserve reserve) {
+        WholeNode reserving = engine;
+        EngineDriver<WholeNode.Input, NodeEffect> running = driver;
+        if (reserving == null || running == null) return;
+        trace("reserves", reserve.ringSequence());
+        Runnable answer = () -> {
+            reserving.execute(() -> reserving.accept(new NodeInput.Reserved(reserve.ringSequence())));
+            running.rearm();
+        };
+        boolean isWritten = observer.persists(id(), reserve.name());
+        if (!isWritten || sabotage == Sabotage.RESERVED_BEFORE_WRITTEN) answer.run();
+        if (!isWritten) return;
+        store.write(reserve.name(), reserve.value()).whenComplete((done, failure) -> {
+            if (failure != null) crash(DiskLoss.SOME);
+            else answer.run();
+        });
+    }
+
+    @Override
+    public void askStore() {
+        if (engine != null && storeGroup != null) engine.accept(new NodeInput.StoreAnswered(storeGroup.progress()));
+    }
+
+    @Override
+    public void exclusionsChanged(List<Exclusion> exclusions) {
+        observer.exclusionsChanged(id(), exclusions);
     }
 
     @Override

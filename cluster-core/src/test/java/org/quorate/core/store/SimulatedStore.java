@@ -117,7 +117,12 @@ final class SimulatedStore {
     }
 
     int sequencer() {
-        return requireNonNull(life).engine.status().sequencer().map(NodeId::value).orElse(0);
+        return requireNonNull(life)
+                .engine
+                .status()
+                .sequencer()
+                .map(NodeId::value)
+                .orElse(0);
     }
 
     boolean isServing() {

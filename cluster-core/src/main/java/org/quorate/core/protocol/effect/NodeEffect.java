@@ -54,6 +54,25 @@ public sealed interface NodeEffect {
     }
 
     /**
+     * Stores the ring sequence while later effects go on, then steps {@code NodeInput.Reserved}. It must not overtake a
+     * {@link Persist}, nor be overtaken by one.
+     */
+    record Reserve(String name, byte[] value, long ringSequence) implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.reserve(this);
+        }
+    }
+
+    /** Steps {@code NodeInput.StoreAnswered}. */
+    record AskStore() implements NodeEffect {
+        @Override
+        public void applyTo(Host host) {
+            host.askStore();
+        }
+    }
+
+    /**
      * Discards the messages that the transport has received and not yet delivered, then steps
      * {@code NodeInput.Discarded}.
      */
@@ -358,6 +377,12 @@ public sealed interface NodeEffect {
         void send(Send send);
 
         void persist(String name, byte[] value);
+
+        /** Only a host that has sent {@code NodeInput.WatchHealth} needs this. */
+        default void reserve(Reserve reserve) {}
+
+        /** By default, the node has no store. */
+        default void askStore() {}
 
         void discardPending();
 

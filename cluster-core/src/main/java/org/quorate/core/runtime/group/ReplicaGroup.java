@@ -1,6 +1,7 @@
 package org.quorate.core.runtime.group;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.GroupMember;
 import org.quorate.NodeId;
@@ -56,6 +57,15 @@ public interface ReplicaGroup {
     /** Returns the event loop. An exception thrown by a task or an alarm stops the node. Any thread. */
     EventLoop loop();
 
+    /** How a replica fares; see {@link org.quorate.core.protocol.health.StoreProgress}. */
+    record Progress(
+            boolean isServing,
+            Optional<NodeId> sequencer,
+            List<NodeId> voters,
+            int voterCount,
+            long oldestRequest,
+            long diskNanos) {}
+
     /** Receives the events of the group in the order of the ring. */
     interface Listener {
         /**
@@ -86,6 +96,11 @@ public interface ReplicaGroup {
 
         /** Another part of this node is about to send through the ring. {@link #sendFirst} still gets ahead of it. */
         default void beforeSending() {}
+
+        /** Returns how the replica fares. Also called while it has left the group for a while. */
+        default Optional<Progress> progress() {
+            return Optional.empty();
+        }
 
         /** A message of a member. The receiver owns {@code payload}. */
         void message(GroupMember sender, byte[] payload);

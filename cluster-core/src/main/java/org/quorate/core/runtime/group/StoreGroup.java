@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ import org.quorate.core.protocol.NodeInput;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.protocol.group.GroupService;
+import org.quorate.core.protocol.health.StoreProgress;
 import org.quorate.core.protocol.wire.DirectPacket;
 import org.quorate.spi.EventLoop;
 import org.quorate.spi.QuorumState;
@@ -65,6 +67,9 @@ public final class StoreGroup implements ReplicaGroup {
     private final Node node;
     private final ArrayDeque<Runnable> barriers = new ArrayDeque<>();
     private @Nullable Listener listener;
+    /** Stays when the group is closed: a replica with a slow disk leaves for a while. */
+    private @Nullable Listener lastListener;
+
     private @Nullable GroupMember self;
     private List<GroupMember> members = List.of();
     private long ring;
@@ -100,6 +105,7 @@ public final class StoreGroup implements ReplicaGroup {
     public GroupMember open(Listener receiver) {
         if (listener != null) throw new IllegalStateException("the group " + NAME + " is open");
         listener = receiver;
+        lastListener = receiver;
         GroupMember joining = node.join();
         self = joining;
         return joining;
@@ -158,6 +164,19 @@ public final class StoreGroup implements ReplicaGroup {
     /** Whether a node has a member in the group. */
     public boolean hasMember(NodeId id) {
         return members.stream().anyMatch(each -> each.node().equals(id));
+    }
+
+    /** Returns how the replica fares; empty if there is none. */
+    public Optional<StoreProgress> progress() {
+        return Optional.ofNullable(lastListener)
+                .flatMap(Listener::progress)
+                .map(now -> new StoreProgress(
+                        now.isServing(),
+                        now.sequencer().map(NodeId::value).orElse(0),
+                        now.voters().stream().map(NodeId::value).toList(),
+                        now.voterCount(),
+                        now.oldestRequest(),
+                        now.diskNanos()));
     }
 
     // events of the node

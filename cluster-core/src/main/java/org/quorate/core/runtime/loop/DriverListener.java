@@ -12,6 +12,7 @@ import org.quorate.NodeId;
 import org.quorate.ReloadReport;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.effect.RingView;
+import org.quorate.core.protocol.health.StoreProgress;
 import org.quorate.spi.QuorumState;
 
 /** Receives the events of a {@link NodeDriver} in order, on the event loop. */
@@ -46,6 +47,11 @@ public interface DriverListener extends NodeEffect.Receiver {
     void outdated();
 
     void paused(Duration atLeast);
+
+    /** Returns how the node's replica of the store fares; empty if it has none. */
+    default Optional<StoreProgress> storeProgress() {
+        return Optional.empty();
+    }
 
     /** The node has left the cluster. This is the last event. */
     void left();

@@ -93,6 +93,7 @@ public final class NodeDriver implements NodeEffect.Host {
             alarm = loop.newAlarm(() -> guarded(this::wake));
             holdAlarm = loop.newAlarm(() -> guarded(this::endHold));
             outdatedAlarm = loop.newAlarm(() -> guarded(() -> fail(Code.CONFIG_VERSION_MISMATCH, outdated, null)));
+            step(opened, new NodeInput.WatchHealth());
             step(opened, new NodeInput.Start(savedRingSequence));
             if (outdatedList.givesWay()) submit(new NodeInput.GiveWay());
         }));
@@ -239,14 +240,32 @@ public final class NodeDriver implements NodeEffect.Host {
         TransportSession open = session;
         if (open == null) return;
         effects.hold();
-        EventLoop loop = open.loop();
-        store.write(name, value).whenComplete((done, failure) -> {
-            if (loop.inLoop()) written(name, failure);
-            else loop.execute(() -> written(name, failure));
+        write(open.loop(), name, value, () -> {
+            effects.release();
+            perform();
         });
     }
 
-    private void written(String name, @Nullable Throwable failure) {
+    @Override
+    public void reserve(NodeEffect.Reserve reserve) {
+        if (session == null) return;
+        NodeInput reserved = new NodeInput.Reserved(reserve.ringSequence());
+        write(session.loop(), reserve.name(), reserve.value(), () -> submit(reserved));
+    }
+
+    @Override
+    public void askStore() {
+        submit(new NodeInput.StoreAnswered(events.storeProgress()));
+    }
+
+    private void write(EventLoop loop, String name, byte[] value, Runnable then) {
+        store.write(name, value).whenComplete((done, failure) -> {
+            if (loop.inLoop()) written(name, failure, then);
+            else loop.execute(() -> written(name, failure, then));
+        });
+    }
+
+    private void written(String name, @Nullable Throwable failure, Runnable then) {
         guarded(() -> {
             if (failure != null)
                 fail(
@@ -254,8 +273,7 @@ public final class NodeDriver implements NodeEffect.Host {
                         name + " could not be written to disk (" + FileProblem.withFile(failure)
                                 + "); check the disk, then start the node again",
                         failure);
-            effects.release();
-            perform();
+            then.run();
         });
     }
 

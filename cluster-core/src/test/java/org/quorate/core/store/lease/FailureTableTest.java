@@ -100,7 +100,7 @@ class FailureTableTest {
     @Test
     void theHoldersHostDies() {
         world.cluster.crash(3);
-        assertThat(until(nextAtOnce::isValid)).isBetween(2.0, 2.5);
+        assertThat(until(nextAtOnce::isValid)).isBetween(0.5, 1.3);
         assertThat(until(nextTimed::isValid)).isBetween(4.5, 5.0);
     }
 

@@ -71,7 +71,7 @@ final class LeaseWorld implements SimulatedStores.Holders {
             Function<Integer, Integer> clockPpm,
             boolean hasExactClocks,
             PlantedFault fault) {
-        this(simulation, config, clockPpm, hasExactClocks, fault, false);
+        this(simulation, config, clockPpm, hasExactClocks, fault, ScriptedCluster.Setup.PLAIN_WIRE);
     }
 
     LeaseWorld(
@@ -80,14 +80,14 @@ final class LeaseWorld implements SimulatedStores.Holders {
             Function<Integer, Integer> clockPpm,
             boolean hasExactClocks,
             PlantedFault fault,
-            boolean usesKnet) {
+            ScriptedCluster.Setup setup) {
         this.simulation = simulation;
         this.fault = fault;
         times = LeaseTimes.of(config, Optional.empty());
         nodes = config.nodes().stream().map(each -> each.id().value()).toList();
         network = new SimNetwork(simulation, 1);
         stores = new SimulatedStores(simulation, new TreeMap<>(Map.of(1, config)), this, hasExactClocks);
-        cluster = new ScriptedCluster(simulation, network, config, clockPpm, stores, usesKnet);
+        cluster = new ScriptedCluster(simulation, network, config, clockPpm, stores, setup);
         simulation.invariant("AT_ONCE", () -> {
             for (Request each : held) check(!each.isAtOnce() || each.app.group.isQuorate(), "held without quorum");
         });

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.quorate.core.sim.ScriptedCluster;
 import org.quorate.sim.LinkQuality;
 
 /**
@@ -73,11 +74,17 @@ final class SickMinority {
     }
 
     SickMinority(long seed, Sickness sickness) {
+        this(seed, sickness, Set.of());
+    }
+
+    /** Draws a history in which these nodes lack the rules of health. */
+    SickMinority(long seed, Sickness sickness, Set<Integer> withoutRules) {
         this.sickness = sickness;
         RandomGenerator draw = new SplittableRandom(seed);
         int nodes = Math.max(SIZES[draw.nextInt(SIZES.length)], sickness == Sickness.TWO_FAULTS ? 5 : 3);
         if (nodes == 9) nodes -= draw.nextInt(2);
-        sick = new SickWorld(seed, SickWorld.config(nodes).build(), draw.nextInt(4) == 0);
+        sick = new SickWorld(
+                seed, SickWorld.config(nodes).build(), new ScriptedCluster.Setup(draw.nextInt(4) == 0, withoutRules));
         world = sick.world;
         random = sick.random;
         k = sick.tokenNanos;
@@ -117,7 +124,8 @@ final class SickMinority {
 
     private void check(boolean isKept, String what) {
         if (!isKept)
-            throw world.simulation.failure(sickness + " of " + excused + " among " + world.nodes.size() + ": " + what, null);
+            throw world.simulation.failure(
+                    sickness + " of " + excused + " among " + world.nodes.size() + ": " + what, null);
     }
 
     private void strike() {

@@ -19,6 +19,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
 import org.quorate.core.protocol.effect.RingView;
+import org.quorate.core.sim.ScriptedCluster;
 import org.quorate.core.store.lease.LeaseWorld.App;
 import org.quorate.core.store.lease.LeaseWorld.Request;
 import org.quorate.sim.Simulation;
@@ -50,10 +51,10 @@ final class SickWorld {
     private long countsFromNanos;
     private int healings;
 
-    SickWorld(long seed, ClusterConfig config, boolean usesKnet) {
+    SickWorld(long seed, ClusterConfig config, ScriptedCluster.Setup setup) {
         Simulation simulation = new Simulation(seed);
         random = simulation.random("sickness");
-        world = new LeaseWorld(simulation, config, node -> 0, true, PlantedFault.NONE, usesKnet);
+        world = new LeaseWorld(simulation, config, node -> 0, true, PlantedFault.NONE, setup);
         tokenNanos = world.times.tokenNanos();
         world.stores.calm();
         world.onStart = this::start;
@@ -71,7 +72,7 @@ final class SickWorld {
     void form() {
         world.await("one ring", 60 * SECOND, world.cluster::isTogether);
         world.await("all locks", 60 * SECOND, () -> world.held.size() == world.nodes.size());
-        world.run(SECOND + random.nextLong(SECOND));
+        world.run(2 * SECOND + random.nextLong(SECOND));
         watchHolders();
     }
 
@@ -92,7 +93,8 @@ final class SickWorld {
     /** Returns the longest write of these nodes, including those that are still open. */
     long longestWriteNanos(Collection<Integer> nodes) {
         long longest = 0;
-        for (int node : nodes) longest = Math.max(longest, Math.max(longestWrite.getOrDefault(node, 0L), openNanos(node)));
+        for (int node : nodes)
+            longest = Math.max(longest, Math.max(longestWrite.getOrDefault(node, 0L), openNanos(node)));
         return longest;
     }
 
@@ -163,7 +165,8 @@ final class SickWorld {
         world.cluster.crash(node);
         writingSince.remove(node);
         for (int other : others(node))
-            world.simulation.after(300 * MILLI + random.nextLong(100 * MILLI), () -> world.cluster.peerGone(other, node));
+            world.simulation.after(
+                    300 * MILLI + random.nextLong(100 * MILLI), () -> world.cluster.peerGone(other, node));
         cures.add(() -> world.cluster.restart(node));
     }
 

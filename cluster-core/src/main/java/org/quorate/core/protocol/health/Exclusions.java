@@ -1,0 +1,116 @@
+package org.quorate.core.protocol.health;
+
+import static org.quorate.core.protocol.health.HealthTimers.MILLI;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.quorate.Exclusion;
+import org.quorate.Exclusion.Cause;
+import org.quorate.NodeId;
+import org.quorate.core.protocol.effect.NodeEffect;
+import org.quorate.core.protocol.wire.HealthReport;
+import org.quorate.engine.Effects;
+
+/**
+ * Explains who is outside the majority's ring, and why. An incumbent explains all others, an outsider only itself. A
+ * node that has just started gets a token timeout before it is named, so an ordinary start is quiet.
+ */
+final class Exclusions {
+    private final Map<Integer, Exclusion> current = new TreeMap<>();
+    /** The nodes whose present process has been in a ring with a majority. */
+    private final Set<Integer> admitted = new HashSet<>();
+    /** Since when each of the others has been heard outside. */
+    private final Map<Integer, Long> waitingSince = new HashMap<>();
+
+    private List<Exclusion> reported = List.of();
+
+    void update(long nowNanos, Roster roster, Peers peers, Survey survey, HealthReport own, Effects<NodeEffect> out) {
+        admitted.addAll(roster.idsOf(survey.isInside() ? survey.incumbents : 0));
+        admitted.removeAll(roster.idsOf(peers.where(peer -> peer.hasEnded)));
+        admitted.retainAll(roster.idsOf(roster.all()));
+        long outside = survey.isInside() ? ~survey.incumbents : survey.isOutside() ? roster.self : 0;
+        current.keySet().retainAll(roster.idsOf(outside));
+        waitingSince.keySet().retainAll(roster.idsOf(outside & (survey.reporting | roster.self)));
+        for (int node : roster.idsOf(outside)) {
+            Peer peer = peers.find(node);
+            HealthReport report = peer == null ? own : (survey.reporting & peer.set) != 0 ? peer.report : null;
+            long since = report == null ? nowNanos : waitingSince.computeIfAbsent(node, id -> nowNanos);
+            if (!admitted.contains(node) && nowNanos - since < roster.timers.tokenNanos()) current.remove(node);
+            else keep(explain(node, report, roster, peers, survey), report == null, out);
+        }
+        publish(out);
+    }
+
+    /** The rules do not apply, so nobody is kept out. */
+    void clear(Effects<NodeEffect> out) {
+        current.clear();
+        waitingSince.clear();
+        admitted.clear();
+        publish(out);
+    }
+
+    /** A node that keeps pausing is silent at one moment and back at the next; that is one cause, and logged once. */
+    private void keep(Exclusion next, boolean isUnheard, Effects<NodeEffect> out) {
+        Exclusion former = current.get(next.node().value());
+        if (former != null && former.cause() == next.cause() && former.peers().equals(next.peers())) return;
+        if (former != null && former.cause() == Cause.PAUSES && isUnheard && next.cause() == Cause.LINKS) return;
+        current.put(next.node().value(), next);
+        out.add(new NodeEffect.Note(next.cause() != Cause.PROBATION, next.message()));
+    }
+
+    private void publish(Effects<NodeEffect> out) {
+        List<Exclusion> all = new ArrayList<>(current.values());
+        if (all.equals(reported)) return;
+        reported = all;
+        out.add(new NodeEffect.ExclusionsChanged(all));
+    }
+
+    private static Exclusion explain(
+            int node, @Nullable HealthReport report, Roster roster, Peers peers, Survey survey) {
+        long set = roster.setOf(node);
+        long unreached = report == null
+                ? survey.incumbents & ~witnesses(set, peers, survey)
+                : survey.incumbents & survey.brokenAt(set);
+        if (report == null && unreached == survey.incumbents)
+            return exclusion(
+                    node,
+                    Cause.SILENT,
+                    List.of(),
+                    "it does not answer; check whether its host and its process run, and its links");
+        if (report != null && report.pauseMillis() * MILLI > roster.timers.lateNanos())
+            return exclusion(
+                    node,
+                    Cause.PAUSES,
+                    List.of(),
+                    "its process did not run for " + report.pauseMillis()
+                            + " ms; check its processor limit and its garbage collection");
+        if (unreached != 0)
+            return exclusion(
+                    node,
+                    Cause.LINKS,
+                    roster.idsOf(unreached),
+                    "it cannot exchange packets with " + roster.names(unreached)
+                            + "; see 'quorate links' on both sides");
+        if (report != null && report.has(HealthReport.UNRESERVED))
+            return exclusion(
+                    node, Cause.DISK, List.of(), "its disk takes too long to store the ring's number; check that disk");
+        return exclusion(node, Cause.PROBATION, List.of(), "it is admitted when it has run steadily for some seconds");
+    }
+
+    /** Returns the peers that hear {@code node}. */
+    private static long witnesses(long node, Peers peers, Survey survey) {
+        return survey.reporting & peers.where(peer -> peer.report != null && (peer.report.heard() & node) != 0);
+    }
+
+    private static Exclusion exclusion(int node, Cause cause, List<Integer> unreached, String why) {
+        String what = cause == Cause.PROBATION ? " waits: " : " is left out: ";
+        return Exclusion.of(
+                NodeId.of(node), cause, unreached.stream().map(NodeId::of).toList(), "node " + node + what + why);
+    }
+}

@@ -1,0 +1,94 @@
+package org.quorate.core.protocol.health;
+
+import static org.quorate.core.protocol.health.HealthTimers.NEVER;
+
+import org.jspecify.annotations.Nullable;
+import org.quorate.core.protocol.wire.HealthReport;
+
+/**
+ * What this node knows of another one. A <em>proof</em> is a report that echoes a newer report of this node than the
+ * last one did. It shows that both directions work, whatever their delay, and a recording cannot give it.
+ */
+final class Peer {
+    final int id;
+    /** The set of this peer; changes with the node list. */
+    long set;
+
+    /** Whether its last join or merge detect had no mark. Assumed until it is known. */
+    boolean isPlain = true;
+    /** Until when its last message suspends the rules. */
+    long suspendsUntilNanos = NEVER;
+    /** Whether it has left in order, or its process has ended. */
+    boolean hasEnded;
+
+    /** Its last stamp, to be echoed. */
+    long stamp;
+    /** When any report of it last arrived. */
+    long receivedNanos = NEVER;
+    /** Its last report that echoed a recent one of this node; null if none has since the reports began. */
+    @Nullable
+    HealthReport report;
+    /** The number of this node's newest report that it has echoed. */
+    long echoed;
+    /** The sequence on its disk, as last reported. It continues above that after a restart. */
+    long reserved;
+
+    /** The last proof, or the start of the wait for one. Pauses of this process are taken out. */
+    long proofNanos = NEVER;
+    /** Whether that was a proof. The first one also takes a round trip, which is no lateness. */
+    private boolean isProven;
+    /** When a proof last came too late. */
+    long lateNanos = NEVER;
+
+    Peer(int id) {
+        this.id = id;
+    }
+
+    /** Starts to wait for a proof, as if there had been one at {@code nanos}. */
+    void expectFrom(long nanos) {
+        proofNanos = Math.max(proofNanos, nanos);
+        isProven = false;
+    }
+
+    /** Returns false if a report was overtaken, or is a recording. */
+    boolean isNew(long nowNanos, HealthReport next, long echo, HealthTimers timers) {
+        if (isSameProcess(next)) return (int) next.stamp() - (int) stamp > 0;
+        return echo > echoed || nowNanos - receivedNanos > timers.gapNanos();
+    }
+
+    private boolean isSameProcess(HealthReport next) {
+        return (next.stamp() ^ stamp) >>> Integer.SIZE == 0;
+    }
+
+    /**
+     * Takes a new report.
+     *
+     * @param echo the number of this node's report that it echoes; 0 if that is not a recent one
+     */
+    void receive(long nowNanos, HealthReport next, long echo, HealthTimers timers) {
+        if (!isSameProcess(next)) report = null;
+        stamp = next.stamp();
+        receivedNanos = nowNanos;
+        if (echo == 0) return;
+        if (echo > echoed) {
+            if (isProven && nowNanos - proofNanos > timers.gapNanos()) lateNanos = nowNanos;
+            proofNanos = nowNanos;
+            isProven = true;
+            echoed = echo;
+            hasEnded = false;
+            isPlain = false;
+            suspendsUntilNanos = NEVER;
+        }
+        report = next;
+        reserved = next.ring().reserved();
+    }
+
+    /** Returns whether a message has shown that it lacks the rules. */
+    boolean isKnownPlain() {
+        return isPlain && suspendsUntilNanos != NEVER;
+    }
+
+    boolean has(int flag) {
+        return report != null && report.has(flag);
+    }
+}

@@ -1,0 +1,92 @@
+package org.quorate.core.protocol.health;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.quorate.ClusterConfig;
+import org.quorate.NodeConfig;
+import org.quorate.core.config.RingTimers;
+import org.quorate.core.protocol.wire.HealthReport;
+
+/** The node list as the rules see it: the place of each node in a set, its votes, and whether the rules apply. */
+final class Roster {
+    final HealthTimers timers;
+    /** Equal on nodes that would apply the rules alike. */
+    final int digest;
+    /** Whether a strict majority of the nodes' own votes decides, and can go on without some node. */
+    final boolean hasRules;
+    /** The set of this node; empty if the rules do not apply. */
+    final long self;
+
+    private final int[] ids;
+    private final int[] votes;
+    private final long totalVotes;
+
+    Roster(int selfId, ClusterConfig config) {
+        List<NodeConfig> nodes = config.nodes().stream()
+                .sorted(Comparator.comparing(NodeConfig::id))
+                .toList();
+        timers = HealthTimers.of(RingTimers.of(config), nodes.size());
+        hasRules = nodes.size() >= 3
+                && nodes.size() <= HealthReport.MAX_NODES
+                && nodes.stream().anyMatch(node -> node.id().value() == selfId)
+                && config.quorumOptions().getOrDefault("two_node", "0").equals("0")
+                && !config.quorumOptions().containsKey("device.model");
+        List<NodeConfig> counted = hasRules ? nodes : List.of();
+        ids = counted.stream().mapToInt(node -> node.id().value()).toArray();
+        votes = counted.stream().mapToInt(NodeConfig::votes).toArray();
+        totalVotes = Arrays.stream(votes).asLongStream().sum();
+        self = setOf(selfId);
+        long hash = timers.tokenNanos();
+        for (int i = 0; i < ids.length; i++) hash = mix(mix(hash, ids[i]), votes[i]);
+        digest = Long.hashCode(hash);
+    }
+
+    private static long mix(long hash, int value) {
+        return Long.rotateLeft((hash ^ value) * 0x9E3779B97F4A7C15L, 29);
+    }
+
+    int size() {
+        return ids.length;
+    }
+
+    long all() {
+        return ids.length == Long.SIZE ? -1 : (1L << ids.length) - 1;
+    }
+
+    int id(int place) {
+        return ids[place];
+    }
+
+    /** Returns the set of one node; empty if it is not listed. */
+    long setOf(int id) {
+        int place = Arrays.binarySearch(ids, id);
+        return place < 0 ? 0 : 1L << place;
+    }
+
+    long setOf(Collection<Integer> nodes) {
+        long set = 0;
+        for (int id : nodes) set |= setOf(id);
+        return set;
+    }
+
+    List<Integer> idsOf(long set) {
+        List<Integer> nodes = new ArrayList<>();
+        for (long rest = set & all(); rest != 0; rest &= rest - 1) nodes.add(ids[Long.numberOfTrailingZeros(rest)]);
+        return nodes;
+    }
+
+    boolean isMajority(long set) {
+        long sum = 0;
+        for (long rest = set & all(); rest != 0; rest &= rest - 1) sum += votes[Long.numberOfTrailingZeros(rest)];
+        return 2 * sum > totalVotes;
+    }
+
+    /** Returns "node 2" or "nodes 2, 3". */
+    String names(long set) {
+        List<String> nodes = idsOf(set).stream().map(String::valueOf).toList();
+        return (nodes.size() == 1 ? "node " : "nodes ") + String.join(", ", nodes);
+    }
+}

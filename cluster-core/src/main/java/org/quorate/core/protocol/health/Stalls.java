@@ -1,0 +1,84 @@
+package org.quorate.core.protocol.health;
+
+import static org.quorate.core.protocol.health.HealthTimers.NEVER;
+
+import org.jspecify.annotations.Nullable;
+import org.quorate.core.protocol.ring.RingStatus;
+import org.quorate.core.protocol.wire.HealthReport;
+
+/**
+ * Measures for how long writes and renewals have stood still on this node. A member that is slow, but never silent, trips
+ * no timeout; only these deadlines show its harm. A node without a store counts as serving while its ring is synchronised.
+ */
+final class Stalls {
+    private final RingStatus ring;
+    private @Nullable StoreProgress store;
+    private long servedNanos = NEVER;
+    private long renewedNanos;
+    private long oldestRequestNanos;
+    /** From when a write that is seen for the first time may have waited. */
+    private long lastLookNanos;
+
+    private long resumedNanos = NEVER;
+
+    Stalls(RingStatus ring) {
+        this.ring = ring;
+    }
+
+    /** The reports begin, because of something that may have started at {@code sinceNanos}. */
+    void begin(long sinceNanos) {
+        if (isServing()) servedNanos = sinceNanos;
+        renewedNanos = ring.tokenBeforeLastNanos();
+        lastLookNanos = sinceNanos;
+    }
+
+    /** A pause of this process is not the fault of the others. */
+    void paused(long nowNanos) {
+        resumedNanos = nowNanos;
+    }
+
+    void update(long nowNanos, @Nullable StoreProgress next) {
+        if (next != null && (store == null || store.oldestRequest() != next.oldestRequest()))
+            oldestRequestNanos = lastLookNanos;
+        store = next;
+        lastLookNanos = nowNanos;
+    }
+
+    private boolean isServing() {
+        return store == null ? !ring.isSyncing() : store.isServing();
+    }
+
+    /** Returns whether the store served until lately, and does not now. */
+    boolean isInterrupted(long nowNanos, HealthTimers timers) {
+        return !isServing() && nowNanos - servedNanos < timers.tokenNanos();
+    }
+
+    HealthReport.Store store(Roster roster) {
+        if (store == null) return HealthReport.Store.NONE;
+        return new HealthReport.Store(roster.setOf(store.voters()), store.voterCount(), store.sequencer());
+    }
+
+    /** Returns the flags of this node's next report. */
+    int flags(long nowNanos, boolean isQuorate, HealthTimers timers) {
+        long k = timers.tokenNanos();
+        boolean isServing = isServing();
+        if (isServing) {
+            servedNanos = nowNanos;
+            renewedNanos = Math.max(renewedNanos, ring.tokenBeforeLastNanos());
+        }
+        long stoppedNanos = nowNanos - servedNanos;
+        long awakeNanos = nowNanos - resumedNanos;
+        boolean isWriting = store != null && store.oldestRequest() != 0;
+        long writeNanos = isWriting ? Math.min(awakeNanos, nowNanos - oldestRequestNanos) : 0;
+        // one follower's pause of almost k, between two holds of the token, stays below this
+        boolean isRenewalOverdue = Math.min(awakeNanos, nowNanos - renewedNanos) > 3 * k / 2;
+        int flags = 0;
+        if (isQuorate && stoppedNanos < k) flags |= HealthReport.WORKS;
+        if (store != null && isServing) flags |= HealthReport.SERVES;
+        if (store != null && store.diskNanos() > k / 6) flags |= HealthReport.SLOW_DISK;
+        if (writeNanos > timers.waitingNanos()) flags |= HealthReport.WRITE_WAITS;
+        if (Math.min(awakeNanos, stoppedNanos) > k / 2 && stoppedNanos < 2 * k) flags |= HealthReport.STALLED;
+        if (isServing && (writeNanos > k / 2 || isRenewalOverdue)) flags |= HealthReport.OVERDUE;
+        return flags;
+    }
+}

@@ -1,0 +1,195 @@
+package org.quorate.core.store.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.core.store.lease.LeaseWorld.MILLI;
+import static org.quorate.core.store.lease.LeaseWorld.SECOND;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.quorate.ClusterConfig;
+import org.quorate.Exclusion;
+import org.quorate.Exclusion.Cause;
+import org.quorate.NodeId;
+import org.quorate.core.sim.ScriptedCluster.Setup;
+import org.quorate.sim.LinkQuality;
+
+/** Single rules of docs/internals/health.md, on whole simulated nodes with default timers. */
+class HealthRulesTest {
+    private SickWorld sick;
+    private LeaseWorld world;
+
+    private void form(ClusterConfig.Builder config, Integer... withoutRules) {
+        sick = new SickWorld(1, config.build(), new Setup(false, Set.of(withoutRules)));
+        world = sick.world;
+        world.network.quality(LinkQuality.LAN.withDelay(MILLI, 0));
+        sick.form();
+        sick.begin();
+    }
+
+    private long pauseUntilRemoved(int node) {
+        sick.pause(node);
+        return world.await(() -> sick.removed.contains(node));
+    }
+
+    private long heal() {
+        sick.heal();
+        long nanos = world.await(() -> world.cluster.isTogether());
+        world.run(SECOND);
+        sick.begin();
+        return nanos;
+    }
+
+    private void assertExcluded(int at, int node, Cause cause, Integer... peers) {
+        assertThat(world.cluster.exclusions(at)).singleElement().satisfies(exclusion -> {
+            assertThat(exclusion.node()).isEqualTo(NodeId.of(node));
+            assertThat(exclusion.cause()).isEqualTo(cause);
+            assertThat(exclusion.peers()).map(NodeId::value).containsExactly(peers);
+        });
+    }
+
+    @Test
+    void aHealthyRingSendsNoReports() {
+        form(SickWorld.config(3));
+        long before = world.cluster.counter("ring.health-reports");
+        world.run(20 * SECOND);
+        assertThat(world.cluster.counter("ring.health-reports")).isEqualTo(before);
+    }
+
+    @Test
+    void reportsEndWhenADeadNodeIsRemoved() {
+        form(SickWorld.config(3));
+        pauseUntilRemoved(3);
+        world.run(5 * SECOND);
+        long before = world.cluster.counter("ring.health-reports");
+        world.run(10 * SECOND);
+        assertThat(world.cluster.counter("ring.health-reports")).isEqualTo(before);
+    }
+
+    @Test
+    void aFollowerGetsTwiceTheTimeOfTheSequencer() {
+        form(SickWorld.config(3));
+        long k = sick.tokenNanos;
+        assertThat(pauseUntilRemoved(sick.follower())).isBetween(k, k + 800 * MILLI);
+        heal();
+        assertThat(pauseUntilRemoved(sick.sequencer())).isBetween(k / 2, k / 2 + 700 * MILLI);
+    }
+
+    @Test
+    void eachRemovalDoublesTheWaitUntilTheNodeHasStayed() {
+        form(SickWorld.config(3));
+        long first = SECOND;
+        for (long wait : List.of(first, 2 * first, 4 * first)) {
+            pauseUntilRemoved(3);
+            assertThat(heal()).isBetween(wait, wait + 300 * MILLI);
+        }
+        world.run(20 * sick.tokenNanos);
+        pauseUntilRemoved(3);
+        assertThat(heal()).isBetween(first, first + 300 * MILLI);
+    }
+
+    @Test
+    void aWaitingNodeIsAdmittedAtOnceWhenItIsNeeded() {
+        form(SickWorld.config(3));
+        for (int i = 0; i < 3; i++) {
+            pauseUntilRemoved(3);
+            heal();
+        }
+        pauseUntilRemoved(3);
+        sick.heal();
+        world.run(SECOND);
+        assertExcluded(3, 3, Cause.PAUSES);
+
+        sick.countWritesFromNow();
+        sick.kill(2);
+        world.run(3 * SECOND);
+        assertThat(sick.longestWriteNanos(List.of(1, 3))).isLessThan(SECOND);
+    }
+
+    @Test
+    void aPausedNodeIsSilentAndThenKnownToPause() {
+        form(SickWorld.config(3));
+        pauseUntilRemoved(3);
+        world.run(100 * MILLI);
+        assertExcluded(1, 3, Cause.SILENT);
+
+        sick.heal();
+        world.run(500 * MILLI);
+        for (int node : world.nodes) assertExcluded(node, 3, Cause.PAUSES);
+
+        heal();
+        for (int node : world.nodes) assertThat(world.cluster.exclusions(node)).isEmpty();
+    }
+
+    @Test
+    void allNameTheBrokenLink() {
+        form(SickWorld.config(3));
+        int sequencer = sick.sequencer();
+        int cutOff = sick.follower();
+        sick.cut(sequencer, cutOff);
+        sick.cut(cutOff, sequencer);
+        world.run(3 * sick.tokenNanos);
+
+        for (int node : world.nodes) assertExcluded(node, cutOff, Cause.LINKS, sequencer);
+    }
+
+    @Test
+    void aDiskThatHoldsUpAReturningNodeIsNamed() {
+        form(SickWorld.config(3));
+        sick.slowDisk(2, 60 * SECOND);
+        sick.kill(3);
+        world.run(2 * SECOND);
+        world.cluster.restart(3);
+        world.run(3 * SECOND);
+
+        assertExcluded(1, 2, Cause.DISK);
+        assertExcluded(2, 2, Cause.DISK);
+    }
+
+    @Test
+    void anOrdinaryRestartNamesNobody() {
+        form(SickWorld.config(3));
+        world.simulation.invariant("nobody is named", () -> {
+            for (int node : world.nodes)
+                assertThat(world.cluster.exclusions(node))
+                        .map(Exclusion::message)
+                        .isEmpty();
+        });
+        sick.kill(3);
+        world.run(2 * SECOND);
+
+        assertThat(heal()).isLessThan(SECOND);
+    }
+
+    @Test
+    void aRingWithAnEarlierReleaseKeepsTheTimeoutsOfTotem() {
+        form(SickWorld.config(3), 2);
+        long reports = world.cluster.counter("ring.health-reports");
+
+        assertThat(pauseUntilRemoved(3)).isGreaterThan(2 * sick.tokenNanos);
+        assertThat(world.cluster.counter("ring.health-reports")).isEqualTo(reports);
+    }
+
+    @Test
+    void theRulesFollowADowngradeAndAnUpgrade() {
+        form(SickWorld.config(3));
+        for (boolean hasRules : List.of(false, true)) {
+            world.cluster.healthRules(2, hasRules);
+            sick.kill(2);
+            world.run(2 * SECOND);
+            assertThat(heal()).isLessThan(SECOND);
+            assertThat(pauseUntilRemoved(3) > 2 * sick.tokenNanos).isEqualTo(!hasRules);
+            heal();
+        }
+    }
+
+    @Test
+    void twoNodesNeitherReportNorHurry() {
+        form(SickWorld.config(2).quorumOption("two_node", "1"));
+        sick.pause(2);
+        world.run(2 * sick.tokenNanos);
+
+        assertThat(world.cluster.isTogether()).isTrue();
+        assertThat(world.cluster.counter("ring.health-reports")).isZero();
+    }
+}

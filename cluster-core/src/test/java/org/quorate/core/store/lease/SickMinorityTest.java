@@ -1,0 +1,54 @@
+package org.quorate.core.store.lease;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorate.core.store.lease.LeaseWorld.MILLI;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.quorate.core.store.lease.SickMinority.Sickness;
+import org.quorate.sim.SimulationFailure;
+import org.quorate.testkit.Seeds;
+
+/** A sick minority does not stop the healthy majority. See {@link SickMinority} and {@link Seeds}. */
+class SickMinorityTest {
+    private static final Set<Integer> ALL_NODES = Set.of(1, 2, 3, 4, 5, 6, 7, 8, 9);
+
+    @Test
+    void theMajorityGoesOn() {
+        simulate(2 * Sickness.values().length);
+    }
+
+    @Test
+    @Tag("long")
+    void theMajorityGoesOnInManyHistories() {
+        simulate(20_000);
+    }
+
+    private static void simulate(int byDefault) {
+        Map<Sickness, Long> longestMillis = new EnumMap<>(Sickness.class);
+        try {
+            Seeds.run(byDefault, seed -> {
+                SickMinority history = new SickMinority(seed).run();
+                longestMillis.merge(history.sickness, history.longestWriteNanos / MILLI, Math::max);
+            });
+        } finally {
+            System.out.println("longest writes in ms: " + longestMillis);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PAUSED_SEQUENCER", "STUTTER", "DEAF", "CUTS", "BRIDGE", "SLOW_DISK_AND_CUT"})
+    void totemAloneBreaksThePromise(Sickness sickness) {
+        assertThatThrownBy(() -> {
+                    for (long seed = 1; seed <= 50; seed++) new SickMinority(seed, sickness, ALL_NODES).run();
+                })
+                .isInstanceOfSatisfying(
+                        SimulationFailure.class,
+                        found -> System.out.println("seed " + found.seed() + ": " + found.why()));
+    }
+}
