@@ -55,7 +55,7 @@ final class Exclusions {
         publish(out);
     }
 
-    /** A node that keeps pausing is silent at one moment and back at the next; that is one cause, and logged once. */
+    /** Logs a new cause. When a node pauses again, some notice before the others, which is no broken link. */
     private void keep(Exclusion next, boolean isUnheard, Effects<NodeEffect> out) {
         Exclusion former = current.get(next.node().value());
         if (former != null && former.cause() == next.cause() && former.peers().equals(next.peers())) return;
@@ -83,7 +83,10 @@ final class Exclusions {
                     Cause.SILENT,
                     List.of(),
                     "it does not answer; check whether its host and its process run, and its links");
-        if (report != null && report.pauseMillis() * MILLI > roster.timers.lateNanos())
+        boolean isStuck = report != null && report.has(HealthReport.UNRESERVED);
+        // a pause breaks links for a moment, but an old one must not hide another cause
+        boolean isPauseFirst = ((survey.late | survey.with(HealthReport.LATE)) & set) != 0 || (unreached == 0 && !isStuck);
+        if (report != null && isPauseFirst && report.pauseMillis() * MILLI > roster.timers.lateNanos())
             return exclusion(
                     node,
                     Cause.PAUSES,
@@ -97,7 +100,7 @@ final class Exclusions {
                     roster.idsOf(unreached),
                     "it cannot exchange packets with " + roster.names(unreached)
                             + "; see 'quorate links' on both sides");
-        if (report != null && report.has(HealthReport.UNRESERVED))
+        if (isStuck)
             return exclusion(
                     node, Cause.DISK, List.of(), "its disk takes too long to store the ring's number; check that disk");
         return exclusion(node, Cause.PROBATION, List.of(), "it is admitted when it has run steadily for some seconds");
