@@ -147,6 +147,14 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         this.sync = new SyncEngine(synchronised);
     }
 
+    /**
+     * Keeps sick nodes from stopping the majority; see {@link HealthEngine}. Call it before the first input. Without it, or
+     * with another quorum provider than votequorum, Totem decides alone.
+     */
+    public void watchHealth() {
+        if (quorum.id() == ServiceHeader.VOTEQUORUM) health.use(healthEngine.get());
+    }
+
     private void add(Service service) {
         services.put(service.id(), service);
     }
@@ -213,8 +221,6 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
             onSend(send, out);
         } else if (input instanceof NodeInput.Start start) {
             stepRing(new RingInput.Start(start.savedRingSequence()));
-        } else if (input instanceof NodeInput.WatchHealth) {
-            if (quorum.id() == ServiceHeader.VOTEQUORUM) health.use(healthEngine.get());
         } else if (input instanceof NodeInput.StoreAnswered store) {
             health.step(now, new HealthInput.Store(store.progress()));
         } else if (input instanceof NodeInput.Reserved reserved) {

@@ -12,17 +12,11 @@ import org.quorate.spi.QuorumEngine;
 /** An event that a {@link NodeEngine} handles. */
 public sealed interface NodeInput {
     /**
-     * The transport is open: the engine starts. This is the first input but for {@link WatchHealth}, and comes once.
+     * The transport is open: the engine starts. This is the first input and comes once.
      *
      * @param savedRingSequence the sequence from the state store, 0 if there is none
      */
     record Start(long savedRingSequence) implements NodeInput {}
-
-    /**
-     * The node is to keep sick nodes from stopping the majority; see {@link org.quorate.core.protocol.health.HealthEngine}.
-     * Precedes {@link Start}. Without it, or with another quorum provider than votequorum, Totem decides alone.
-     */
-    record WatchHealth() implements NodeInput {}
 
     /** The answer to {@link org.quorate.core.protocol.effect.NodeEffect.AskStore}; empty on a node without a store. */
     record StoreAnswered(Optional<StoreProgress> progress) implements NodeInput {}

@@ -65,6 +65,7 @@ final class NodeResources {
                     new SplittableRandom(); // the default algorithm needs a module that many runtimes lack
             NodeEngine engine =
                     new NodeEngine(config, self, quorum, processId(), partialBytes, random, RingNumbers.FROM_ZERO);
+            engine.watchHealth();
             return new EngineHandle(engine, engine::counters, engine::quorum);
         }
     }

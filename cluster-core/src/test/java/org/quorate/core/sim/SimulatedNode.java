@@ -195,16 +195,16 @@ final class SimulatedNode implements OneLinkHost {
             if (name.startsWith(MEMORY_PREFIX)) memory.put(name.substring(MEMORY_PREFIX.length()), value);
         });
         QuorumSettings settings = new QuorumSettings(self, config.nodes(), config.quorumOptions(), memory);
-        WholeNode newEngine = new WholeNode(
-                new NodeEngine(
+        NodeEngine protocol = new NodeEngine(
                         config,
                         self,
                         provider.open(settings),
                         MessageId.memberOf(life),
                         NodeEngine.MAX_PARTIAL_BYTES,
                         random("ring"),
-                        scenario.ringNumbers()),
-                sabotage.filter(id()));
+                        scenario.ringNumbers());
+        if (hasHealthRules) protocol.watchHealth();
+        WholeNode newEngine = new WholeNode(protocol, sabotage.filter(id()));
         NodeWire newWire = openWire(newEngine);
         newEngine.attach(newWire);
         engine = newEngine;
@@ -225,7 +225,6 @@ final class SimulatedNode implements OneLinkHost {
         newEngine.beforeEachInput(newGroup::before);
         observer.started(id(), life);
         network.attach(id(), this::received);
-        if (hasHealthRules) give(new NodeInput.WatchHealth());
         give(new NodeInput.Start(sabotage == Sabotage.FORGET_RING_ID && life > 1 ? 0 : durableSequence()));
         groups.clear();
         ending.clear();

@@ -378,7 +378,7 @@ public sealed interface NodeEffect {
 
         void persist(String name, byte[] value);
 
-        /** Only a host that has sent {@code NodeInput.WatchHealth} needs this. */
+        /** Only the host of an engine that watches health needs this. */
         default void reserve(Reserve reserve) {}
 
         /** By default, the node has no store. */

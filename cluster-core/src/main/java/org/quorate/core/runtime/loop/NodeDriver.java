@@ -93,7 +93,6 @@ public final class NodeDriver implements NodeEffect.Host {
             alarm = loop.newAlarm(() -> guarded(this::wake));
             holdAlarm = loop.newAlarm(() -> guarded(this::endHold));
             outdatedAlarm = loop.newAlarm(() -> guarded(() -> fail(Code.CONFIG_VERSION_MISMATCH, outdated, null)));
-            step(opened, new NodeInput.WatchHealth());
             step(opened, new NodeInput.Start(savedRingSequence));
             if (outdatedList.givesWay()) submit(new NodeInput.GiveWay());
         }));
