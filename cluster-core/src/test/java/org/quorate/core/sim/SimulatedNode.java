@@ -196,13 +196,13 @@ final class SimulatedNode implements OneLinkHost {
         });
         QuorumSettings settings = new QuorumSettings(self, config.nodes(), config.quorumOptions(), memory);
         NodeEngine protocol = new NodeEngine(
-                        config,
-                        self,
-                        provider.open(settings),
-                        MessageId.memberOf(life),
-                        NodeEngine.MAX_PARTIAL_BYTES,
-                        random("ring"),
-                        scenario.ringNumbers());
+                config,
+                self,
+                provider.open(settings),
+                MessageId.memberOf(life),
+                NodeEngine.MAX_PARTIAL_BYTES,
+                random("ring"),
+                scenario.ringNumbers());
         if (hasHealthRules) protocol.watchHealth();
         WholeNode newEngine = new WholeNode(protocol, sabotage.filter(id()));
         NodeWire newWire = openWire(newEngine);

@@ -85,7 +85,8 @@ final class Exclusions {
                     "it does not answer; check whether its host and its process run, and its links");
         boolean isStuck = report != null && report.has(HealthReport.UNRESERVED);
         // a pause breaks links for a moment, but an old one must not hide another cause
-        boolean isPauseFirst = ((survey.late | survey.with(HealthReport.LATE)) & set) != 0 || (unreached == 0 && !isStuck);
+        boolean isPauseFirst =
+                ((survey.late | survey.with(HealthReport.LATE)) & set) != 0 || (unreached == 0 && !isStuck);
         if (report != null && isPauseFirst && report.pauseMillis() * MILLI > roster.timers.lateNanos())
             return exclusion(
                     node,

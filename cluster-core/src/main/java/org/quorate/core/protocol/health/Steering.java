@@ -35,6 +35,9 @@ record Steering(
             long untilNanos = tokenDueNanos + roster.timers.patienceNanos() + 2 * roster.timers.reportNanos();
             out.add(new HealthEffect.ToRing(new RingInput.AwaitToken(untilNanos)));
         }
+        // Totem repeats a lost commit token only after k/4, and its first rotation has no early repeats
+        if (isAgreed && ring.phase() == RingPhase.COMMIT)
+            out.add(new HealthEffect.ToRing(new RingInput.RepeatCommit()));
         if (isLeftBehind()) {
             steer(roster.self, roster.names(survey.incumbents) + " have a ring without this node", out);
         } else if (mayAct() && isOperational && isReady && (chosen & ~present) != 0) {

@@ -195,6 +195,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect>, RingStat
             if (isRunning()) gathering.steer(steer.nodes(), steer.why(), out);
         } else if (input instanceof RingInput.AwaitToken await) {
             if (state.phase == RingPhase.OPERATIONAL) state.deadlines.notBefore(Timer.TOKEN, await.untilNanos());
+        } else if (input instanceof RingInput.RepeatCommit) {
+            if (state.phase == RingPhase.COMMIT) state.resendToken(out);
         } else if (input instanceof RingInput.Reserve reserve) {
             state.reservation.raise(reserve.ringSequence(), out);
         } else if (input instanceof RingInput.Reserved reserved) {

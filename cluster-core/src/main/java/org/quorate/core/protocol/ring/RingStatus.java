@@ -27,7 +27,10 @@ public interface RingStatus {
     /** Returns whether only sync frames may be sent. */
     boolean isSyncing();
 
-    /** Returns from when the token is expected: at once, or after the hold of an idle ring. */
+    /**
+     * Returns from when the token is expected: at once, or after the hold of an idle ring. A token does not count if it
+     * shows that a member still lacks the same message.
+     */
     long tokenDueNanos();
 
     /** Returns when the token was here the time before last. Leases count from then. */

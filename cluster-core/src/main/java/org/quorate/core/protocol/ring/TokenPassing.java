@@ -25,6 +25,7 @@ final class TokenPassing {
     private final PauseCheck pauseCheck;
     private final RoundTrips roundTrips = new RoundTrips();
     private int lastSeqSeen;
+    private int lastAru;
     private boolean held;
 
     /** Whether the last accepted token showed no new message, and this node added none. */
@@ -96,13 +97,23 @@ final class TokenPassing {
         if (held) pauseCheck.stampUnlessPaused();
         state.tokenBeforeLastNanos = state.lastTokenNanos;
         state.lastTokenNanos = state.nowNanos;
-        state.tokenDueNanos = state.nowNanos + (held ? state.timers.holdNanos() : 0);
+        if (recovering || !isStuck(outcome.token()))
+            state.tokenDueNanos = state.nowNanos + (held ? state.timers.holdNanos() : 0);
+        lastAru = outcome.token().aru();
         state.armToken();
         state.armRetransmit();
         if (!forward) state.deadlines.set(Timer.HOLD, state.nowNanos + state.timers.holdNanos());
         if (forward && !held)
             state.deadlines.set(Timer.ELSEWHERE, state.nowNanos + state.timers.tokenRetransmitNanos() / ELSEWHERE_PART);
         else state.deadlines.cancel(Timer.ELSEWHERE);
+    }
+
+    /**
+     * Returns whether some member still lacks the same message. The first node that has it resends it, so behind a one-way
+     * cut it may never arrive, although the token goes round.
+     */
+    private boolean isStuck(Token token) {
+        return token.aru() != token.seq() && token.aru() == lastAru;
     }
 
     void awaitRoundTrip(Effects<RingEffect> out) {

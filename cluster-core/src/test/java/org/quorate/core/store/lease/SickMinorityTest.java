@@ -29,6 +29,16 @@ class SickMinorityTest {
         simulate(20_000);
     }
 
+    @Test
+    void aLostCommitTokenIsRepeatedSoon() {
+        new SickMinority(314).run();
+    }
+
+    @Test
+    void aOneWayCutThatTheTokenPassesDoesNotStopTheRing() {
+        new SickMinority(316).run();
+    }
+
     private static void simulate(int byDefault) {
         Map<Sickness, Long> longestMillis = new EnumMap<>(Sickness.class);
         try {
