@@ -127,11 +127,16 @@ final class Overview {
 
     private List<JsonObject> notes() {
         List<JsonObject> notes = new ArrayList<>();
-        for (Exclusion each : status.exclusions())
+        // of a silent node, the note that it is missing tells more: since when, and what its links show
+        List<Exclusion> answering = status.exclusions().stream()
+                .filter(each -> each.cause() != Exclusion.Cause.SILENT)
+                .toList();
+        for (Exclusion each : answering)
             notes.add(note(severity(each), title(status, each), each.message())
                     .put("nodeId", each.node().value()));
         for (MissingNode each : explanation.missing())
-            if (ExclusionReports.of(status, each.node().id()).isEmpty()) notes.add(missing(each));
+            if (answering.stream()
+                    .noneMatch(other -> other.node().equals(each.node().id()))) notes.add(missing(each));
         notes.addAll(WorkNotes.notes(report));
         for (LinkStatus link : status.links())
             if (link.diagnosis().kind().isTrouble())
