@@ -263,6 +263,10 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         return (peers.where(Peer::isKnownPlain) & inRing()) | peers.where(peer -> nowNanos < peer.suspendsUntilNanos);
     }
 
+    private boolean isMixed() {
+        return (strangers() & peers.where(Peer::isKnownPlain)) != 0;
+    }
+
     /** A member that may be a stranger, or that hears one, suspends the rules, too. */
     private boolean isSuspended() {
         long doubtful = peers.where(peer -> peer.isPlain
@@ -360,7 +364,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
     private int flags(Survey survey) {
         HealthTimers timers = roster.timers;
         int flags = stalls.flags(nowNanos, isQuorate.getAsBoolean(), timers);
-        if (nowNanos < asksUntilNanos) flags |= HealthReport.ASKS;
+        if (nowNanos < asksUntilNanos && !isMixed()) flags |= HealthReport.ASKS;
         if (strangers() != 0) flags |= HealthReport.SUSPENDED;
         if (nowNanos - lateNanos < timers.lostNanos()) flags |= HealthReport.LATE;
         areOthersSteady = !survey.isOutside() || roster.isMajority(survey.incumbents & ~survey.with(HealthReport.LATE));
@@ -406,8 +410,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
     /** A ring with a daemon or an earlier release gets no reports, unless a node asks that has not met it. */
     private void send(HealthReport report, Effects<HealthEffect> out) {
         nextReportNanos = nowNanos + roster.timers.reportNanos();
-        boolean isMixed = (strangers() & peers.where(Peer::isKnownPlain)) != 0;
-        if (isMixed && nowNanos >= answersUntilNanos) return;
+        if (isMixed() && nowNanos >= answersUntilNanos) return;
         reports++;
         out.add(new HealthEffect.Pass(new NodeEffect.Send(NodeEffect.Route.OTHERS, 0, report.encode())));
     }

@@ -36,13 +36,13 @@ class StoreBesideDaemonsTest {
 
     /**
      * Matches a {@code DirectPacket} behind the 22 bytes of the headers of UDP and knet: a hold cancel with zeros in
-     * place of its ring. Offsets and lengths are in bits.
+     * place of its ring, and after it, where a health report has none. Offsets and lengths are in bits.
      */
     private static final String COUNT_DIRECT_PACKETS = """
             table ip direct {
               chain in {
                 type filter hook input priority 0
-                udp dport 5405 @th,176,32 0x70c00305 @th,280,96 0 counter
+                udp dport 5405 @th,176,32 0x70c00305 @th,280,96 0 @th,376,96 0 counter
               }
             }""";
 
