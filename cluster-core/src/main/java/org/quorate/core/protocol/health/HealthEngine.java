@@ -121,7 +121,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         lateNanos = now;
         firstValidReport = reports + 1;
         mayAdmit = false;
-        stalls.paused(now);
+        stalls.excuse(now);
         if (areOthersSteady) probation.paused(now, pause, roster.timers);
     }
 
@@ -363,6 +363,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
 
     private int flags(Survey survey) {
         HealthTimers timers = roster.timers;
+        if (!survey.isInside()) stalls.excuse(nowNanos);
         int flags = stalls.flags(nowNanos, isQuorate.getAsBoolean(), timers);
         if (nowNanos < asksUntilNanos && !isMixed()) flags |= HealthReport.ASKS;
         if (strangers() != 0) flags |= HealthReport.SUSPENDED;

@@ -32,8 +32,8 @@ final class Stalls {
         lastLookNanos = sinceNanos;
     }
 
-    /** A pause of this process is not the fault of the others. */
-    void paused(long nowNanos) {
+    /** The time until now is not the fault of the others: this process was paused, or outside the majority's ring. */
+    void excuse(long nowNanos) {
         resumedNanos = nowNanos;
     }
 
