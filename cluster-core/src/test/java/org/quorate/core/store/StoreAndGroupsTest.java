@@ -70,8 +70,9 @@ class StoreAndGroupsTest {
 
             cluster.node(3).close();
 
-            await(() -> sequencer(cluster.node(1)).isPresent()
-                    && sequencer(cluster.node(2)).isPresent());
+            // the replica leaves before its node does, and each of the two changes has its own sequencer
+            for (ClusterManager node : List.of(cluster.node(1), cluster.node(2)))
+                await(() -> node.view().members().size() == 2 && sequencer(node).isPresent());
             assertThat(sequencer(cluster.node(1))).isEqualTo(sequencer(cluster.node(2)));
             assertThat(sequencer(cluster.node(1)).orElseThrow()).isIn(NodeId.of(1), NodeId.of(2));
             get(cluster.node(2).store().put("a", "direct"));
