@@ -146,8 +146,8 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     }
 
     private SortedMap<UUID, NodeId> voters() {
-        boolean isStarted = session != null && session.agreement().isStarted();
-        return (session != null && isStarted ? session.agreement().electorate() : replica.electorate()).voters();
+        return ReplicaStatus.electorate(replica, session == null ? null : session.agreement())
+                .voters();
     }
 
     /** Returns the number of this node's oldest request that was sent and is not decided; 0 if there is none. */
@@ -340,6 +340,7 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
     @Override
     public void tick(long nowNanos, Effects<ReplicaEffect> out) {
         if (nowNanos < deadlineNanos()) return;
+        if (session != null) session.applyPart(nowNanos, out); // first, so that no timeout follows a result
         replica.requests.tick(nowNanos, out);
         replica.reads.tick(nowNanos, out);
         if (session != null) session.tick(nowNanos, out);

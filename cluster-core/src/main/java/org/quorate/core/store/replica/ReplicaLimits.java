@@ -23,4 +23,9 @@ record ReplicaLimits(
     ReplicaLimits(int keptEntries, long keptBytes, int pieceBytes, long waitingBytes, int rules) {
         this(keptEntries, keptBytes, pieceBytes, waitingBytes, rules, DirectLimits.DEFAULT);
     }
+
+    /** Returns how many entries a replica applies at a time while it is behind. */
+    int entriesPerStep() {
+        return Math.max(1, Math.min(keptEntries, 256));
+    }
 }

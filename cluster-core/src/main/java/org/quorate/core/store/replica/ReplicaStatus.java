@@ -171,7 +171,7 @@ public record ReplicaStatus(
     }
 
     /** Before an epoch, the voters are those of the newest log, which need not be that of this replica. */
-    private static Electorate electorate(Replica replica, @Nullable Agreement agreement) {
+    static Electorate electorate(Replica replica, @Nullable Agreement agreement) {
         if (agreement == null) return replica.electorate();
         if (agreement.isStarted()) return agreement.electorate();
         LogEnd own = new LogEnd(replica.log.epoch(), replica.log.length());

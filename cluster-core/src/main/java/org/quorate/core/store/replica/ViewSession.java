@@ -29,6 +29,9 @@ import org.quorate.engine.Effects;
  * catch up.
  */
 final class ViewSession {
+    /** Lets the event loop read its sockets while a backlog is applied. */
+    private static final long BETWEEN_PARTS_NANOS = 1_000_000;
+
     private final Replica replica;
     private final Agreement agreement;
     private final Source source;
@@ -52,6 +55,8 @@ final class ViewSession {
     private long lastCheckpoint;
 
     private int unreportedCheckpoints;
+    /** When the next part of a backlog may be applied. */
+    private long nextPartNanos;
 
     private boolean hasAnnounced;
     private boolean hasReported;
@@ -92,7 +97,17 @@ final class ViewSession {
 
     /** Whether this replica has everything that was committed before the view, and new entries can be committed. */
     boolean isServing() {
-        return catchUp == null && agreement.committed() > 0 && problem.isEmpty();
+        return isFollowing() && agreement.committed() > 0 && !isBehind();
+    }
+
+    /**
+     * Whether this replica has more to apply than one step should take. It does that in parts, so that a slow node keeps
+     * passing the token. Once it serves, flow control keeps the steps short.
+     */
+    private boolean isBehind() {
+        return isFollowing()
+                && !isEstablished
+                && agreement.committed() - replica.applied.position() > replica.limits.entriesPerStep();
     }
 
     /** Whether this replica has the log of the epoch, so that the others can make it a voter at any moment. */
@@ -389,7 +404,16 @@ final class ViewSession {
     }
 
     long deadlineNanos() {
-        return direct == null || !problem.isEmpty() ? Long.MAX_VALUE : direct.deadlineNanos();
+        long messages = direct == null || !problem.isEmpty() ? Long.MAX_VALUE : direct.deadlineNanos();
+        return isBehind() ? Math.min(messages, nextPartNanos) : messages;
+    }
+
+    /** Applies the next part of a backlog if it is due, and with it a rest that is shorter than a part. */
+    void applyPart(long nowNanos, Effects<ReplicaEffect> out) {
+        if (!isBehind() || nowNanos < nextPartNanos) return;
+        nextPartNanos = nowNanos + BETWEEN_PARTS_NANOS;
+        applyUpTo(replica.applied.position() + replica.limits.entriesPerStep(), out);
+        if (isFollowing() && !isBehind()) applyUpTo(agreement.committed(), out);
     }
 
     void tick(long nowNanos, Effects<ReplicaEffect> out) {
@@ -405,7 +429,7 @@ final class ViewSession {
     }
 
     private void proceedWithLog(long nowNanos, Effects<ReplicaEffect> out) {
-        applyCommitted(out);
+        if (!isBehind()) applyUpTo(agreement.committed(), out);
         if (!problem.isEmpty()) return;
         source.nextPiece().ifPresent(piece -> multicast(piece, out));
         if (isServing()) serve(out);
@@ -455,12 +479,12 @@ final class ViewSession {
         return new Report(replica.id, epoch, length, applied, digest, electorate, hasReportedToContinue);
     }
 
-    private void applyCommitted(Effects<ReplicaEffect> out) {
+    private void applyUpTo(long position, Effects<ReplicaEffect> out) {
         AppliedState applied = replica.applied;
         if (agreement.committed() > replica.log.length())
             throw new BrokenInvariantException(
                     "entry " + agreement.committed() + " is committed, in a log of length " + replica.log.length());
-        while (applied.position() < agreement.committed() && applied.rules() <= replica.limits.rules()) {
+        while (applied.position() < position && applied.rules() <= replica.limits.rules()) {
             LogEntry entry = replica.log.get(applied.position() + 1);
             if (entry instanceof LogEntry.Voters change) replica.voterChanges.applied(applied.voters(), change);
             applied.apply(entry, request -> ticket(request));

@@ -124,6 +124,32 @@ class ReplicaEngineTest {
     }
 
     @Test
+    void aLongBacklogIsAppliedInParts() {
+        ReplicaWorld world = new ReplicaWorld(
+                new SplittableRandom(1), 3, 0, 0, Tie.NOTHING, ReplicaLimits.DEFAULT, PlantedFault.NONE);
+        world.form(world.nodes);
+        world.settle(2);
+        SimulatedReplica late = world.nodes.get(2);
+        world.form(world.nodes.subList(0, 2));
+        for (int i = 0; i < 2000; i++) world.nodes.get(0).submit(10 * SECOND);
+        world.settle(2);
+        long before = late.engine.applied();
+
+        world.form(world.nodes);
+        for (int round = 0; round < 1000 && !late.isServing(); round++) {
+            long last = late.engine.applied();
+            for (SimulatedReplica each : world.nodes) {
+                world.finishMessages(each);
+                if (each.isWriting()) each.written();
+            }
+            assertThat(late.engine.applied() - last).isLessThanOrEqualTo(2 * 256);
+            world.advance(SECOND / 1000);
+        }
+        assertThat(late.isServing()).isTrue();
+        assertThat(late.engine.applied()).isGreaterThan(before + 2000);
+    }
+
+    @Test
     void aNewDiskReceivesEverythingAndVotes() {
         ReplicaWorld world = world(3, 0, Tie.NOTHING);
         for (int i = 0; i < 100; i++) world.nodes.get(0).submit(SECOND);
