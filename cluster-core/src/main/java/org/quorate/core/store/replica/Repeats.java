@@ -16,6 +16,8 @@ final class Repeats {
     private static final long MAX_NANOS = 1_000_000_000;
     /** So many repetitions in a row suggest that the path is cut. The ring may still reach the node. */
     private static final int UNTIL_RING = 4;
+    /** So does this time with at least two. The ring then also notices a node that has failed. */
+    private static final long UNTIL_RING_NANOS = 200_000_000;
 
     private long usualNanos = GUESS_NANOS;
     private boolean isMeasured;
@@ -78,7 +80,8 @@ final class Repeats {
     /** Notes a repetition, and returns whether it should also go through the ring. */
     boolean repeat(long nowNanos) {
         if (count < Integer.SIZE) count++;
-        needsRing |= count >= UNTIL_RING;
+        long waitedNanos = (2 * usualNanos + SLACK_NANOS) * ((1L << Math.min(count, UNTIL_RING)) - 1);
+        needsRing |= count >= UNTIL_RING || (count >= 2 && waitedNanos >= UNTIL_RING_NANOS);
         arm(nowNanos);
         return needsRing;
     }
