@@ -114,6 +114,10 @@ final class Link implements LinkEffect.Host {
     /** When the newest ping that was answered had been sent. */
     private long answeredPingNanos = Long.MIN_VALUE;
 
+    private long packetsAtTick;
+    /** Whether it went down at the last tick, as the only link, although packets had begun to arrive again. */
+    private boolean isJustBack;
+
     private int dataBytes;
     private MtuSource mtuSource;
     private String why = "no pong yet";
@@ -197,7 +201,8 @@ final class Link implements LinkEffect.Host {
     }
 
     private void hurry(long nowNanos) {
-        if (!monitor.up() && owner.isPrompt() && !lifetime.isRetired()) monitor(nowNanos, new LinkMonitor.Hurry());
+        if (!monitor.up() && (isJustBack || owner.isPrompt()) && !lifetime.isRetired())
+            monitor(nowNanos, new LinkMonitor.Hurry());
     }
 
     /** Returns whether the ping sent at {@code sentAtNanos} has not been answered yet. */
@@ -335,7 +340,11 @@ final class Link implements LinkEffect.Host {
             }
             long late = nowNanos - monitor.deadlineNanos();
             if (late > LinkMonitor.TICK_NANOS) health.paused(late);
+            boolean wasHeardAlone = monitor.up() && selector.usable() == 1 << number && receivedPackets > packetsAtTick;
+            packetsAtTick = receivedPackets;
             monitor.tick(nowNanos, toEffects);
+            isJustBack = wasHeardAlone && !monitor.up();
+            if (isJustBack) monitor.step(nowNanos, new LinkMonitor.Hurry(), toEffects);
             // With the default timers, one lost ping takes a link down. That is only useful if another can take over.
             if (monitor.missesPong(nowNanos) && selector.usable() == 1 << number) owner.repeatPing(this, nowNanos);
         }
