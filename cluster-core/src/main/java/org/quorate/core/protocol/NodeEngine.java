@@ -10,7 +10,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
@@ -82,12 +81,11 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
     private final NodeReload reload;
     private final GracefulLeave gracefulLeave;
     private final UnknownNodes unknownNodes;
-    private final Supplier<HealthEngine> healthEngine;
     private final Backpressure backpressure = new Backpressure();
     private final Map<String, Long> counters = new TreeMap<>();
     private final Deque<RingEffect> ringEffects = new ArrayDeque<>();
     private final Effects<RingEffect> fromRing = ringEffects::add;
-    private final NodeHealth health = new NodeHealth(this::stepRing, fromRing);
+    private final NodeHealth health;
 
     private RingId ringId = RingId.NONE;
     private List<Integer> members = List.of();
@@ -133,10 +131,12 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
         this.reloads = new Reloads(self.value(), config);
         ConfigVersionService configVersion = new ConfigVersionService(self.value(), config.configVersion());
         this.unknownNodes = new UnknownNodes(self.value(), listed, timers);
+        this.health = new NodeHealth(
+                () -> new HealthEngine(self.value(), config, ring, () -> quorum().isQuorate(), random.nextInt()),
+                this::stepRing,
+                fromRing);
         this.reload =
                 new NodeReload(ring, fromRing, reloads, configVersion, quorum, unknownNodes, health, self, timers);
-        this.healthEngine = () -> new HealthEngine(
-                self.value(), config, ring, () -> quorum.state().isQuorate(), random.nextInt());
         this.gracefulLeave = new GracefulLeave(ring, packer, groups, quorum);
         add(configVersion);
         add(new ControlService(self.value(), reloads));
@@ -152,7 +152,7 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
      * with another quorum provider than votequorum, Totem decides alone.
      */
     public void watchHealth() {
-        if (quorum.id() == ServiceHeader.VOTEQUORUM) health.use(healthEngine.get());
+        if (quorum.id() == ServiceHeader.VOTEQUORUM) health.start();
     }
 
     private void add(Service service) {
@@ -306,12 +306,9 @@ public final class NodeEngine implements Engine<NodeInput, NodeEffect> {
                 sendAnyway(new RingInput.Decline(join.procs()), out);
             return;
         }
-        HealthEngine.Verdict verdict = health.screen(nowNanos, message, bytes);
-        if (verdict == HealthEngine.Verdict.DROP) count("drop.ring.left-out");
-        else if (!(message instanceof Join join)) stepRing(new RingInput.Received(message));
-        else if (!givesWay(join, out))
-            stepRing(
-                    verdict == HealthEngine.Verdict.TRUST ? new RingInput.Trusted(join) : new RingInput.Received(join));
+        RingInput input = health.screen(nowNanos, message, bytes);
+        if (input == null) count("drop.ring.left-out");
+        else if (!(message instanceof Join join && givesWay(join, out))) stepRing(input);
     }
 
     private boolean waitsForThisNode(Join join) {

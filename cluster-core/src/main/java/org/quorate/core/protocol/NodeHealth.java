@@ -1,6 +1,7 @@
 package org.quorate.core.protocol;
 
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.core.protocol.effect.NodeEffect;
 import org.quorate.core.protocol.health.HealthEffect;
@@ -9,23 +10,26 @@ import org.quorate.core.protocol.health.HealthInput;
 import org.quorate.core.protocol.ring.RingEffect;
 import org.quorate.core.protocol.ring.RingInput;
 import org.quorate.core.protocol.wire.HealthReport;
+import org.quorate.core.protocol.wire.Join;
 import org.quorate.core.protocol.wire.RingMessage;
 import org.quorate.engine.Effects;
 
-/** Connects a {@link HealthEngine} to the ring of a {@link NodeEngine}. Until it has one, Totem decides alone. */
+/** Connects a {@link HealthEngine} to the ring of a {@link NodeEngine}. Before {@link #start}, Totem decides alone. */
 final class NodeHealth {
+    private final Supplier<HealthEngine> factory;
     private final Effects<HealthEffect> effects;
     private @Nullable HealthEngine engine;
 
-    NodeHealth(Consumer<RingInput> ring, Effects<RingEffect> ringEffects) {
+    NodeHealth(Supplier<HealthEngine> factory, Consumer<RingInput> ring, Effects<RingEffect> ringEffects) {
+        this.factory = factory;
         effects = effect -> {
             if (effect instanceof HealthEffect.ToRing next) ring.accept(next.input());
             else ringEffects.add(new RingEffect.Pass(((HealthEffect.Pass) effect).effect()));
         };
     }
 
-    void use(HealthEngine started) {
-        engine = started;
+    void start() {
+        engine = factory.get();
     }
 
     long reports() {
@@ -48,10 +52,15 @@ final class NodeHealth {
         if (engine != null) engine.step(nowNanos, input, effects);
     }
 
-    /** Takes a report, or decides whether the ring gets another message. */
-    HealthEngine.Verdict screen(long nowNanos, RingMessage message, byte[] packet) {
+    /** Takes a report. Returns the ring's input for a message, or null if the ring must not get it. */
+    @Nullable
+    RingInput screen(long nowNanos, RingMessage message, byte[] packet) {
         if (message instanceof HealthReport report) step(nowNanos, new HealthInput.Received(report));
-        return engine == null ? HealthEngine.Verdict.PASS : engine.screen(message, packet);
+        return switch (engine == null ? HealthEngine.Verdict.PASS : engine.screen(message, packet)) {
+            case PASS -> new RingInput.Received(message);
+            case TRUST -> new RingInput.Trusted((Join) message);
+            case DROP -> null;
+        };
     }
 
     /** Returns an effect of the ring as it leaves the node. */
