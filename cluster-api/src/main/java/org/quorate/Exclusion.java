@@ -56,7 +56,7 @@ public final class Exclusion {
         return peers;
     }
 
-    /** Returns one sentence for people, with the node's id, the evidence and the next step. */
+    /** Returns a message for people, with the node's id, the evidence and the next step. */
     public String message() {
         return message;
     }

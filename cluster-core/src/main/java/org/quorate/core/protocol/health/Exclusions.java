@@ -3,6 +3,7 @@ package org.quorate.core.protocol.health;
 import static org.quorate.core.protocol.health.HealthTimers.MILLI;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,11 @@ final class Exclusions {
     /** Since when each of the others has been heard outside. */
     private final Map<Integer, Long> waitingSince = new HashMap<>();
 
+    /** Since when each has had broken links and no other cause. */
+    private final Map<Integer, Long> brokenSince = new HashMap<>();
+    /** The causes that were logged since each has been outside. */
+    private final Map<Integer, Set<Cause>> logged = new HashMap<>();
+
     private List<Exclusion> reported = List.of();
 
     void update(long nowNanos, Roster roster, Peers peers, Survey survey, HealthReport own, Effects<NodeEffect> out) {
@@ -35,14 +41,15 @@ final class Exclusions {
         admitted.removeAll(roster.idsOf(peers.where(peer -> peer.hasEnded)));
         admitted.retainAll(roster.idsOf(roster.all()));
         long outside = survey.isInside() ? ~survey.incumbents : survey.isOutside() ? roster.self : 0;
-        current.keySet().retainAll(roster.idsOf(outside));
+        for (Map<Integer, ?> byNode : List.of(current, brokenSince, logged))
+            byNode.keySet().retainAll(roster.idsOf(outside));
         waitingSince.keySet().retainAll(roster.idsOf(outside & (survey.reporting | roster.self)));
         for (int node : roster.idsOf(outside)) {
             Peer peer = peers.find(node);
             HealthReport report = peer == null ? own : (survey.reporting & peer.set) != 0 ? peer.report : null;
             long since = report == null ? nowNanos : waitingSince.computeIfAbsent(node, id -> nowNanos);
             if (!admitted.contains(node) && nowNanos - since < roster.timers.tokenNanos()) current.remove(node);
-            else keep(explain(node, report, roster, peers, survey), report == null, out);
+            else keep(nowNanos, explain(node, report, roster, peers, survey), roster.timers, out);
         }
         publish(out);
     }
@@ -52,16 +59,24 @@ final class Exclusions {
         current.clear();
         waitingSince.clear();
         admitted.clear();
+        brokenSince.clear();
+        logged.clear();
         publish(out);
     }
 
-    /** Logs a new cause. When a node pauses again, some notice before the others, which is no broken link. */
-    private void keep(Exclusion next, boolean isUnheard, Effects<NodeEffect> out) {
-        Exclusion former = current.get(next.node().value());
+    /**
+     * Takes a cause, and logs it the first time. Nodes notice at different moments that another one falls silent or
+     * returns, so links count as broken only when that lasts.
+     */
+    private void keep(long nowNanos, Exclusion next, HealthTimers timers, Effects<NodeEffect> out) {
+        int node = next.node().value();
+        if (next.cause() != Cause.LINKS) brokenSince.remove(node);
+        else if (nowNanos - brokenSince.computeIfAbsent(node, id -> nowNanos) < timers.unheardNanos()) return;
+        Exclusion former = current.get(node);
         if (former != null && former.cause() == next.cause() && former.peers().equals(next.peers())) return;
-        if (former != null && former.cause() == Cause.PAUSES && isUnheard && next.cause() == Cause.LINKS) return;
-        current.put(next.node().value(), next);
-        out.add(new NodeEffect.Note(next.cause() != Cause.PROBATION, next.message()));
+        current.put(node, next);
+        if (logged.computeIfAbsent(node, id -> EnumSet.noneOf(Cause.class)).add(next.cause()))
+            out.add(new NodeEffect.Note(next.cause() != Cause.PROBATION, next.message()));
     }
 
     private void publish(Effects<NodeEffect> out) {

@@ -34,7 +34,7 @@ public record Reach(Set<NodeId> members, Set<NodeId> outsiders, List<Exclusion> 
         return outsiders.isEmpty() ? Optional.empty() : own;
     }
 
-    /** Returns the rest of a sentence that begins with the name of an outsider, or with "this node" if it is left out. */
+    /** Returns the rest of a message that begins with the name of an outsider, or with "this node" if it is left out. */
     public String describe(NodeId node) {
         return exclusions.stream()
                 .filter(each -> each.node().equals(node))
