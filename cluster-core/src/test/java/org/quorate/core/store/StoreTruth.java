@@ -57,7 +57,8 @@ final class StoreTruth {
 
     /** Returns a value that no other change has; the client may append something. */
     String newValue() {
-        return String.format("%0" + VALUE_CHARS + "d", ++lastValue);
+        String number = Long.toString(++lastValue);
+        return "0".repeat(VALUE_CHARS - number.length()) + number;
     }
 
     static String valueOf(byte[] value) {
@@ -69,7 +70,8 @@ final class StoreTruth {
     /** A replica has applied an entry, and now has this tree. */
     void applied(long position, LogEntry entry, Tree tree) {
         LogEntry known = log.putIfAbsent(position, entry);
-        check(known == null || known.equals(entry), "position " + position + " is both " + known + " and " + entry);
+        if (known != null && !known.equals(entry))
+            throw new AssertionError("position " + position + " is both " + known + " and " + entry);
         Tree same = byPosition.putIfAbsent(position, tree);
         check(same == null || isEqual(same, tree), "the trees of position " + position + " differ");
         if (tree.version() > byVersion.lastKey() && entry instanceof LogEntry.Request request) takesEffect(request);

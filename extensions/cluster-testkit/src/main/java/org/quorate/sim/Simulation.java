@@ -1,7 +1,6 @@
 package org.quorate.sim;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -25,12 +24,16 @@ public final class Simulation {
     /** Number of trace events in the message of a failure. */
     public static final int PRINTED_EVENTS = 100;
 
-    private record Event(long atNanos, long order, Runnable action) {}
+    private record Event(long atNanos, long order, Runnable action) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event other) {
+            return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(order, other.order);
+        }
+    }
 
     private record Invariant(String name, Runnable check) {}
 
-    private final PriorityQueue<Event> queue =
-            new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final List<Invariant> invariants = new ArrayList<>();
     private final Trace trace = new Trace();
     private final long seed;
