@@ -129,6 +129,12 @@ public final class ScriptedCluster implements FaultPlan.Nodes {
         for (SimulatedNode each : nodes.values()) each.peerGone(node);
     }
 
+    /** Ends the process silently, and deletes its files. */
+    public void loseFiles(int node) {
+        crash(node);
+        nodes.get(node).store().erase();
+    }
+
     /** Ends the process silently. */
     @Override
     public void crash(int node) {

@@ -73,6 +73,11 @@ public final class SimStore implements StateStore {
         forgetPending();
     }
 
+    /** Simulates a new, empty disk. Call it after a crash. */
+    public void erase() {
+        durable.clear();
+    }
+
     /** Returns the number of writes lost in crashes. */
     public long lostWrites() {
         return lostWrites;

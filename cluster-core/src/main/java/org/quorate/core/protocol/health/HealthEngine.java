@@ -76,6 +76,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
     /** The members and candidates at the last survey, and the sequence of that ring. */
     private long expected;
 
+    private long candidates;
     private long lastSequence;
     private HealthReport.Choice choice = new HealthReport.Choice(0, 0, 0, 0);
     private boolean mayAdmit;
@@ -114,7 +115,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         nowNanos = now;
         if (due >= now - roster.timers.reportNanos()) return;
         long pause = now - due;
-        for (Peer peer : peers.all()) peer.proofNanos = Math.min(now, peer.proofNanos + pause);
+        for (Peer peer : peers.all()) peer.excuse(now, pause);
         if (pause <= roster.timers.lateNanos()) return;
         pauseNanos = Math.max(pause, now - lateNanos < roster.timers.tokenNanos() ? pauseNanos : 0);
         resumedNanos = now;
@@ -224,12 +225,12 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         if (isSuspended()) return Verdict.PASS;
         long chosen = isReporting ? choice.adopted() : roster.setOf(ring.members());
         if (!roster.isMajority(chosen)) return isTaken(peer) ? Verdict.DROP : Verdict.PASS;
-        long candidates = roster.setOf(ring.candidates());
-        if ((chosen & peer.set) == 0 || ((candidates & peer.set) == 0 && !mayAdmit)) return Verdict.DROP;
+        long searching = roster.setOf(ring.candidates());
+        if ((chosen & peer.set) == 0 || ((searching & peer.set) == 0 && !mayAdmit)) return Verdict.DROP;
         if (!(message instanceof Join join)) return Verdict.PASS;
         // The reports settle a quarrel between two chosen nodes. If joins did, a sick node could have a healthy one
         // removed.
-        return (roster.setOf(join.failed()) & chosen & candidates) != 0 ? Verdict.DROP : Verdict.TRUST;
+        return (roster.setOf(join.failed()) & chosen & searching) != 0 ? Verdict.DROP : Verdict.TRUST;
     }
 
     /** Returns the sender of a message that can concern a search, or else 0. */
@@ -281,12 +282,14 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         nextSurveyNanos = nowNanos;
         nextReportNanos = nowNanos;
         expected = roster.setOf(ring.members());
+        candidates = expected;
         choice = new HealthReport.Choice(0, expected, 0, expected);
         mayAdmit = false;
         long since = Math.min(sinceNanos, Math.max(tokenDueNanos(), nowNanos - roster.timers.waitingNanos()));
         for (Peer peer : peers.all()) {
             peer.report = null;
-            peer.expectFrom((peer.set & expected) != 0 ? since : NEVER);
+            if ((peer.set & expected) != 0) peer.expect(since, nowNanos);
+            else peer.expect(NEVER, NEVER);
         }
         stalls.begin(since);
     }
@@ -322,7 +325,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
             survey.flags |= HealthReport.UNRESERVED;
         HealthReport.Store store = stalls.store(roster);
         HealthReport.Choice former = choice;
-        choice = survey.choose(store);
+        choice = survey.choose(store, stalls.followsRemoval(nowNanos, timers));
 
         boolean isAgreed = !isSuspended && isAgreed();
         boolean isReady = isAgreed && reserving.areReady(peers, choice.adopted());
@@ -346,8 +349,11 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
     private void followRing() {
         long members = roster.setOf(ring.members());
         long present = inRing();
-        for (Peer peer : peers.in(present & ~expected)) peer.expectFrom(nowNanos);
+        for (Peer peer : peers.in(present & ~expected)) peer.expect(nowNanos, nowNanos);
+        long nextCandidates = roster.setOf(ring.candidates());
+        if ((expected & ~present) != 0 || (candidates & ~nextCandidates) != 0) stalls.removed(nowNanos);
         expected = present;
+        candidates = nextCandidates;
         if (ring.lastSequence() == lastSequence) return;
         lastSequence = ring.lastSequence();
         firstValidReport = reports + 1;
@@ -371,7 +377,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         areOthersSteady = !survey.isOutside() || roster.isMajority(survey.incumbents & ~survey.with(HealthReport.LATE));
         if (survey.isInside()) probation.inside(nowNanos);
         else if (!survey.isOutside()) probation.alone();
-        else probation.outside(nowNanos, survey.basis, survey.incumbents & ~survey.heard, timers);
+        else probation.outside(nowNanos, survey.basis, survey.incumbents & ~survey.reporting, timers);
         boolean isNeeded = (survey.with(HealthReport.WORKS) & survey.incumbents) == 0;
         if (survey.isOutside() && !isNeeded && probation.waits(nowNanos, timers)) flags |= HealthReport.WAITS;
         return flags;

@@ -35,19 +35,35 @@ final class Peer {
 
     /** The last proof, or the start of the wait for one. Pauses of this process are taken out. */
     long proofNanos = NEVER;
+    /** The same, but not before this node has asked. {@code NEVER} if no proof is due. */
+    private long askedNanos = NEVER;
     /** Whether that was a proof. The first one also takes a round trip, which is no lateness. */
     private boolean isProven;
     /** When a proof last came too late. */
-    long lateNanos = NEVER;
+    private long lateNanos = NEVER;
 
     Peer(int id) {
         this.id = id;
     }
 
-    /** Starts to wait for a proof, as if there had been one at {@code nanos}. */
-    void expectFrom(long nanos) {
-        proofNanos = Math.max(proofNanos, nanos);
+    /** Starts to wait for a proof. Silence counts from {@code silentNanos}, and lateness from {@code nowNanos}. */
+    void expect(long silentNanos, long nowNanos) {
+        proofNanos = Math.max(proofNanos, silentNanos);
+        askedNanos = nowNanos;
         isProven = false;
+    }
+
+    /** Takes a pause of this process out of the wait. */
+    void excuse(long nowNanos, long pauseNanos) {
+        proofNanos = Math.min(nowNanos, proofNanos + pauseNanos);
+        if (askedNanos != NEVER) askedNanos = Math.min(nowNanos, askedNanos + pauseNanos);
+    }
+
+    /** Returns whether its proofs come, or came until lately, with gaps, or it reports a pause. */
+    boolean isLate(long nowNanos, HealthTimers timers) {
+        return nowNanos - askedNanos > timers.gapNanos()
+                || nowNanos - lateNanos < timers.lostNanos()
+                || has(HealthReport.LATE);
     }
 
     /** Returns false if a report was overtaken, or is a recording. */
@@ -71,8 +87,10 @@ final class Peer {
         receivedNanos = nowNanos;
         if (echo == 0) return;
         if (echo > echoed) {
-            if (isProven && nowNanos - proofNanos > timers.gapNanos()) lateNanos = nowNanos;
+            long allowedNanos = isProven ? timers.gapNanos() : timers.unheardNanos();
+            if (askedNanos != NEVER && nowNanos - askedNanos > allowedNanos) lateNanos = nowNanos;
             proofNanos = nowNanos;
+            askedNanos = nowNanos;
             isProven = true;
             echoed = echo;
             hasEnded = false;

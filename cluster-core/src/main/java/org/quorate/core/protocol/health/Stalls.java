@@ -13,6 +13,9 @@ import org.quorate.core.protocol.wire.HealthReport;
 final class Stalls {
     private final RingStatus ring;
     private @Nullable StoreProgress store;
+    /** False until the store has answered since the reports began. Its former write may be long done. */
+    private boolean isFresh;
+
     private long servedNanos = NEVER;
     private long renewedNanos;
     private long oldestRequestNanos;
@@ -20,6 +23,7 @@ final class Stalls {
     private long lastLookNanos;
 
     private long resumedNanos = NEVER;
+    private long removedNanos = NEVER;
 
     Stalls(RingStatus ring) {
         this.ring = ring;
@@ -30,6 +34,7 @@ final class Stalls {
         if (isServing()) servedNanos = sinceNanos;
         renewedNanos = ring.tokenBeforeLastNanos();
         lastLookNanos = sinceNanos;
+        isFresh = false;
     }
 
     /** The time until now is not the fault of the others: this process was paused, or outside the majority's ring. */
@@ -37,7 +42,18 @@ final class Stalls {
         resumedNanos = nowNanos;
     }
 
+    /** A member was removed. It may have held up the open writes, so the others get their own time for them. */
+    void removed(long nowNanos) {
+        removedNanos = nowNanos;
+    }
+
+    /** Returns whether the reports may still tell of harm that a removed member did. */
+    boolean followsRemoval(long nowNanos, HealthTimers timers) {
+        return nowNanos - removedNanos < timers.unheardNanos();
+    }
+
     void update(long nowNanos, @Nullable StoreProgress next) {
+        isFresh = true;
         if (next != null && (store == null || store.oldestRequest() != next.oldestRequest()))
             oldestRequestNanos = lastLookNanos;
         store = next;
@@ -68,7 +84,7 @@ final class Stalls {
         }
         long stoppedNanos = nowNanos - servedNanos;
         long awakeNanos = nowNanos - resumedNanos;
-        boolean isWriting = store != null && store.oldestRequest() != 0;
+        boolean isWriting = isFresh && store != null && store.oldestRequest() != 0;
         long writeNanos = isWriting ? Math.min(awakeNanos, nowNanos - oldestRequestNanos) : 0;
         // one follower's pause of almost k, between two holds of the token, stays below this
         boolean isRenewalOverdue = Math.min(awakeNanos, nowNanos - renewedNanos) > 3 * k / 2;
@@ -77,8 +93,11 @@ final class Stalls {
         if (store != null && isServing) flags |= HealthReport.SERVES;
         if (store != null && store.diskNanos() > k / 6) flags |= HealthReport.SLOW_DISK;
         if (writeNanos > timers.waitingNanos()) flags |= HealthReport.WRITE_WAITS;
-        if (Math.min(awakeNanos, stoppedNanos) > k / 2 && stoppedNanos < 2 * k) flags |= HealthReport.STALLED;
-        if (isServing && (writeNanos > k / 2 || isRenewalOverdue)) flags |= HealthReport.OVERDUE;
+        boolean isWriteOverdue = Math.min(writeNanos, nowNanos - removedNanos) > timers.lostNanos();
+        boolean isStalled = !isServing && (isWriteOverdue || Math.min(awakeNanos, stoppedNanos) > k / 2);
+        // without WORKS everybody is admitted, so a late node would be given up and admitted in turns
+        if (isStalled && stoppedNanos < k) flags |= HealthReport.STALLED;
+        if (isServing && (isWriteOverdue || isRenewalOverdue)) flags |= HealthReport.OVERDUE;
         return flags;
     }
 }

@@ -35,9 +35,8 @@ record Steering(
             long untilNanos = tokenDueNanos + roster.timers.patienceNanos() + 2 * roster.timers.reportNanos();
             out.add(new HealthEffect.ToRing(new RingInput.AwaitToken(untilNanos)));
         }
-        // Totem repeats a lost commit token only after k/4, and its first rotation has no early repeats
-        if (isAgreed && ring.phase() == RingPhase.COMMIT)
-            out.add(new HealthEffect.ToRing(new RingInput.RepeatCommit()));
+        // Totem repeats a lost token only after k/4, and a forming ring has not measured its rotation for early repeats
+        if (isAgreed && isForming()) out.add(new HealthEffect.ToRing(new RingInput.RepeatCommit()));
         if (isLeftBehind()) {
             steer(roster.self, roster.names(survey.incumbents) + " have a ring without this node", out);
         } else if (mayAct() && isOperational && isReady && (chosen & ~present) != 0) {
@@ -52,22 +51,31 @@ record Steering(
 
     /**
      * Returns whether this node waits for incumbents that have gone on without it: in its old ring, or in a search whose
-     * failed list would keep it from being chosen until the consensus timeout. A ring of one ends both.
+     * failed list would keep it from being chosen until the consensus timeout. A ring of one ends both. A ring that
+     * is being formed gets its chance, unless theirs is as new.
      */
     private boolean isLeftBehind() {
         long awaited = survey.candidates & survey.incumbents;
+        boolean hasChance = isForming() && Long.compareUnsigned(ring.highestSequence(), survey.basis) > 0;
         return survey.isOutside()
                 && !isAgreed
+                && !hasChance
                 && ((awaited & survey.members) != 0
                         || (awaited != 0 && !ring.givenUp().isEmpty()));
     }
 
+    private boolean isForming() {
+        return ring.phase() == RingPhase.COMMIT || ring.phase() == RingPhase.RECOVERY;
+    }
+
     /**
      * A member is given up only on evidence of k/2. The choice itself changes earlier, so that all agree by then. While no
-     * ring has a majority, all candidates get that time: their links may just be coming up.
+     * ring has a majority, all candidates get that time: their links may just be coming up. So do those of a ring in
+     * recovery, which the others may have installed already.
      */
     boolean mayAct() {
-        long spared = survey.incumbents == 0 ? survey.candidates : survey.members & survey.candidates;
+        boolean areAllSpared = survey.incumbents == 0 || ring.phase() == RingPhase.RECOVERY;
+        long spared = areAllSpared ? survey.candidates : survey.members & survey.candidates;
         return isAgreed && (spared & ~chosen & ~survey.expendable(chosen)) == 0;
     }
 

@@ -48,9 +48,7 @@ final class Survey {
         candidates = roster.setOf(ring.candidates());
         long answering = peers.where(peer -> !peer.hasEnded && nowNanos - peer.proofNanos <= timers.unheardNanos());
         reporting = answering & peers.where(peer -> peer.report != null);
-        late = peers.where(peer -> nowNanos - peer.proofNanos > timers.gapNanos()
-                || nowNanos - peer.lateNanos < timers.lostNanos()
-                || peer.has(LATE));
+        late = peers.where(peer -> peer.isLate(nowNanos, timers));
         long silent = peers.where(peer -> peer.hasEnded || nowNanos - peer.proofNanos > timers.lostNanos());
         lost = (roster.setOf(ring.givenUp()) | (silent & (members | candidates))) & ~roster.self;
         heard = (answering & (members | candidates | reporting) & ~lost) | roster.self;
@@ -88,15 +86,19 @@ final class Survey {
         heard &= ~nodes;
     }
 
-    /** Returns the best set that a node has proposed, among those that contain this one. */
-    HealthReport.Choice choose(HealthReport.Store ownStore) {
+    /**
+     * Returns the best set that a node has proposed, among those that contain this one.
+     *
+     * @param followsRemoval whether a node was just given up. It may explain a missed deadline
+     */
+    HealthReport.Choice choose(HealthReport.Store ownStore, boolean followsRemoval) {
         // an outsider that has not learned of the present ring cannot know yet that it has to wait
         long unaware = reporting
                 & peers.where(
                         peer -> peer.report != null && peer.report.choice().basis() != basis);
         long unfit = with(UNRESERVED) | (incumbents == 0 ? 0 : (with(WAITS) | unaware) & ~incumbents);
         Ranking ranking = new Ranking(roster, store(ownStore), incumbents, late | with(LATE), unfit, with(SLOW_DISK));
-        enforceDeadline(ranking);
+        if (!followsRemoval) enforceDeadline(ranking);
         findBrokenPairs();
         long proposal = ranking.best(heard, broken);
         long score = ranking.score(proposal);
@@ -121,7 +123,10 @@ final class Survey {
         return own;
     }
 
-    /** Gives up the late nodes if they have held up the others for too long, and those can work without them. */
+    /**
+     * Gives up the late nodes if they have held up the others for too long, and those can work without them. If some are
+     * silent, that explains the wait, and the rest stays.
+     */
     private void enforceDeadline(Ranking ranking) {
         long steady = (members | candidates) & heard & ~ranking.late();
         boolean isStalled = (with(STALLED) & steady) != 0 && (with(SERVES) & steady) == 0;
@@ -129,10 +134,11 @@ final class Survey {
                 && (steady & roster.self) != 0
                 && (isStalled || (with(OVERDUE) & steady) != 0)
                 && ranking.canWork(steady);
-        if (isOverdue) giveUp((members | candidates) & late);
+        long silent = candidates & late & ~heard;
+        if (isOverdue) giveUp(silent != 0 ? silent : (members | candidates) & late);
     }
 
-    /** A pair is broken if either end says so. A member that has not reported yet is assumed to hear everybody. */
+    /** A pair is broken if either end reports that. A member that has not reported yet is assumed to hear everybody. */
     private void findBrokenPairs() {
         breakPairs(roster.self, heard);
         for (Peer peer : peers.in(reporting)) breakPairs(peer.set, report(peer).heard());

@@ -196,7 +196,8 @@ public final class RingEngine implements Engine<RingInput, RingEffect>, RingStat
         } else if (input instanceof RingInput.AwaitToken await) {
             if (state.phase == RingPhase.OPERATIONAL) state.deadlines.notBefore(Timer.TOKEN, await.untilNanos());
         } else if (input instanceof RingInput.RepeatCommit) {
-            if (state.phase == RingPhase.COMMIT) state.resendToken(out);
+            if (state.phase == RingPhase.COMMIT
+                    || (state.phase == RingPhase.RECOVERY && state.earlyRepeats.isEnabled())) state.resendToken(out);
         } else if (input instanceof RingInput.Reserve reserve) {
             state.reservation.raise(reserve.ringSequence(), out);
         } else if (input instanceof RingInput.Reserved reserved) {

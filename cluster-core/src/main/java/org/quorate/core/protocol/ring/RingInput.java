@@ -32,7 +32,7 @@ public sealed interface RingInput {
     /** The token of the operational ring is not lost before this time. */
     record AwaitToken(long untilNanos) implements RingInput {}
 
-    /** Sends the commit token again, if its first rotation is under way. */
+    /** Sends the last token again while the ring forms: in the first rotation, or if all members ignore copies. */
     record RepeatCommit() implements RingInput {}
 
     /** Raises the sequence on disk ahead of time, so that the rings up to it form without a write. */

@@ -147,6 +147,64 @@ class HealthRulesTest {
     }
 
     @Test
+    void aReturningNodeIsNotSaidToHaveBrokenLinks() {
+        form(SickWorld.config(3));
+        Runnable one = world.network.cut(1, 3);
+        Runnable other = world.network.cut(2, 3);
+        world.run(3 * sick.tokenNanos);
+        world.simulation.invariant("no broken links", () -> {
+            for (int node : world.nodes)
+                assertThat(world.cluster.exclusions(node)).map(Exclusion::cause).doesNotContain(Cause.LINKS);
+        });
+
+        one.run();
+        world.run(300 * MILLI);
+        other.run();
+        assertThat(heal()).isLessThan(2 * SECOND);
+    }
+
+    @Test
+    void aWriteThatWaitedOutsideIsNotHeldAgainstALateMember() {
+        form(SickWorld.config(3));
+        int outsider = sick.follower();
+        int late = sick.follower(outsider);
+        sick.writeNow(outsider);
+        Runnable back = world.isolate(outsider);
+        world.run(2 * sick.tokenNanos);
+        sick.stutter(late, () -> 150 * MILLI, () -> 250 * MILLI);
+        back.run();
+        world.await(() -> world.cluster.isTogether());
+        world.run(sick.tokenNanos);
+
+        assertThat(sick.removed).containsExactly(outsider);
+    }
+
+    @Test
+    void aMemberThatRestartsUnnoticedWithAnEmptyDirectoryStopsNobody() {
+        form(SickWorld.config(3));
+        int node = sick.follower();
+        world.cluster.loseFiles(node);
+        world.stores.loseDisk(node);
+        world.cluster.restart(node);
+        world.run(3 * sick.tokenNanos);
+
+        assertThat(world.cluster.isTogether()).isTrue();
+        assertThat(sick.longestWriteNanos(sick.others(node))).isLessThan(sick.tokenNanos / 2 + 700 * MILLI);
+        assertThat(sick.stopped).isSubsetOf(node);
+    }
+
+    @Test
+    void aRingWithAQuorumDeviceKeepsTheTimeoutsOfTotem() {
+        form(SickWorld.config(4)
+                .quorumOption("device.model", "net")
+                .quorumOption("device.votes", "1")
+                .quorumOption("device.sync_timeout", "100"));
+
+        assertThat(pauseUntilRemoved(sick.sequencer())).isGreaterThan(2 * sick.tokenNanos);
+        assertThat(world.cluster.counter("ring.health-reports")).isZero();
+    }
+
+    @Test
     void anOrdinaryRestartNamesNobody() {
         form(SickWorld.config(3));
         world.simulation.invariant("nobody is named", () -> {

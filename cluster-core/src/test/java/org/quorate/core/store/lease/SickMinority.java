@@ -61,6 +61,7 @@ final class SickMinority {
     private final LeaseWorld world;
     private final RandomGenerator random;
     private final long k;
+    private final boolean isLossy;
     /** The nodes for which nothing is promised. */
     private final Set<Integer> excused = new TreeSet<>();
 
@@ -83,21 +84,27 @@ final class SickMinority {
         RandomGenerator draw = new SplittableRandom(seed);
         int nodes = Math.max(SIZES[draw.nextInt(SIZES.length)], sickness == Sickness.TWO_FAULTS ? 5 : 3);
         if (nodes == 9) nodes -= draw.nextInt(2);
+        ScriptedCluster.Setup setup = new ScriptedCluster.Setup(draw.nextInt(4) == 0, withoutRules);
+        long delay = 100_000 + draw.nextLong(MILLI);
+        isLossy = draw.nextInt(4) == 0;
+        // most rings are nearly idle, so that a fault finds the token held
+        boolean isBusy = draw.nextInt(8) == 0;
         sick = new SickWorld(
-                seed, SickWorld.config(nodes).build(), new ScriptedCluster.Setup(draw.nextInt(4) == 0, withoutRules));
+                seed, (isBusy ? SickWorld.config(nodes) : SickWorld.configWithEarlyHold(nodes)).build(), setup);
+        if (!isBusy) sick.writeGapNanos = 500 * MILLI;
         world = sick.world;
         random = sick.random;
         k = sick.tokenNanos;
         allowedNanos = k / 2 + 700 * MILLI;
         faultNanos = 4 * k;
-        long delay = 100_000 + draw.nextLong(MILLI);
-        world.network.quality(LinkQuality.LAN.withDelay(delay, delay / 4).withLoss(draw.nextInt(4) == 0 ? 10 : 0));
+        world.network.quality(LinkQuality.LAN.withDelay(delay, delay / 4).withLoss(isLossy ? 10 : 0));
     }
 
     SickMinority run() {
         sick.form();
         sick.begin();
         strike();
+        if (oneIn(2)) sick.others(excused.toArray(Integer[]::new)).forEach(sick::writeNow);
         world.run(faultNanos);
         check(sick.views.size() <= allowedViews, sick.views.size() + " views");
         if (sickness == Sickness.THROTTLED_NEWCOMER) check(world.cluster.isTogether(), "the newcomer is not in");
@@ -170,8 +177,11 @@ final class SickMinority {
     }
 
     private boolean drawsLargeValues() {
-        if (oneIn(3)) sick.valueBytes = 70_000;
-        return sick.valueBytes > 1000;
+        if (!oneIn(3)) return false;
+        sick.valueBytes = 70_000;
+        // such a value has 48 datagrams, so each receiver loses it in two of five attempts, also in a healthy ring
+        if (isLossy) allowedNanos += 500 * MILLI;
+        return true;
     }
 
     /** The waits double, so even a node that is admitted and removed in turns causes few views. */
@@ -185,6 +195,8 @@ final class SickMinority {
 
     private void pauseBriefly(int node) {
         long limit = drawsLargeValues() || node == sick.sequencer() ? k / 2 : k;
+        // an idle ring repeats a lost token after k/4, and nobody can tell that time from a pause that follows
+        if (isLossy) limit -= k / 4;
         excused.add(node);
         sick.pause(node);
         world.run(limit - random.nextLong(limit / 4));

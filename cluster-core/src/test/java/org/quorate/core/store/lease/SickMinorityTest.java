@@ -9,6 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.core.store.lease.SickMinority.Sickness;
 import org.quorate.sim.SimulationFailure;
@@ -29,14 +30,21 @@ class SickMinorityTest {
         simulate(20_000);
     }
 
-    @Test
-    void aLostCommitTokenIsRepeatedSoon() {
-        new SickMinority(314).run();
-    }
-
-    @Test
-    void aOneWayCutThatTheTokenPassesDoesNotStopTheRing() {
-        new SickMinority(316).run();
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "36, a write that waits through a pause of k/2 causes no view",
+        "314, a lost commit token is repeated soon",
+        "316, a one-way cut that the token passes does not stop the ring",
+        "2953, a node that enters does not wait again when it gives up a slow disk",
+        "2983, a write without an answer soon asks for the token",
+        "5750, the deadline of a write holds across a change of the ring",
+        "12475, a node that was just asked for a report is not late",
+        "15772, a node that returns from a cut does not displace a healthy one",
+        "15857, a link that times out as its cut heals is back at once",
+        "19243, a deadline that a removed node has caused removes nobody else"
+    })
+    void theMajorityGoesOnInRareHistories(long seed, String unusedName) {
+        new SickMinority(seed).run();
     }
 
     private static void simulate(int byDefault) {

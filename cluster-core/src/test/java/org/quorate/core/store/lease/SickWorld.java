@@ -18,6 +18,7 @@ import org.quorate.LockOptions;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.RingId;
+import org.quorate.TotemConfig;
 import org.quorate.core.protocol.effect.RingView;
 import org.quorate.core.sim.ScriptedCluster;
 import org.quorate.core.store.lease.LeaseWorld.App;
@@ -43,6 +44,8 @@ final class SickWorld {
 
     /** The size of the values; above 60 KiB, a write passes the ring. */
     int valueBytes = 10;
+    /** The mean time between two writes in the cluster. */
+    long writeGapNanos = 40 * MILLI;
 
     private final Map<Integer, Request> locks = new HashMap<>();
     private final Map<Integer, Long> writingSince = new HashMap<>();
@@ -66,6 +69,29 @@ final class SickWorld {
         ClusterConfig.Builder config = LeaseWorld.config(3000 + 125L * (nodes - 2));
         for (int id = 1; id <= nodes; id++) config.node(NodeConfig.of(id, "n" + id, "10.0.0." + id));
         return config;
+    }
+
+    /** The same with a token that is held after a few idle rotations, and not after 30. */
+    static ClusterConfig.Builder configWithEarlyHold(int nodes) {
+        TotemConfig usual = config(nodes).build().totem();
+        return config(nodes)
+                .totem(new TotemConfig(
+                        usual.token(),
+                        usual.tokenCoefficient(),
+                        usual.tokenRetransmitsBeforeLoss(),
+                        usual.tokenRetransmit(),
+                        usual.hold(),
+                        usual.consensus(),
+                        usual.join(),
+                        usual.sendJoin(),
+                        usual.merge(),
+                        usual.failToReceive(),
+                        usual.missCount() + 2,
+                        usual.windowSize(),
+                        usual.maxMessages(),
+                        usual.missCount(),
+                        usual.tokenWarningPercent(),
+                        usual.cancelHoldOnRetransmit()));
     }
 
     /** Waits until all nodes are in one ring and hold their locks. */
@@ -185,14 +211,19 @@ final class SickWorld {
     }
 
     private void write(App app) {
-        long gapNanos = valueBytes > 1000 ? SECOND : 40 * MILLI * world.nodes.size();
+        long gapNanos = valueBytes > 1000 ? SECOND : writeGapNanos * world.nodes.size();
         app.after(random.nextLong(2 * gapNanos), () -> {
-            writingSince.put(app.node, now());
-            CompletableFuture<?> unused = world.stores.put(app.node, valueBytes).whenComplete((done, failure) -> {
-                longestWrite.merge(app.node, openNanos(app.node), Math::max);
-                writingSince.remove(app.node);
-                write(app);
-            });
+            writeNow(app.node);
+            write(app);
+        });
+    }
+
+    /** Begins a write, unless the node still waits for its last one. */
+    void writeNow(int node) {
+        if (writingSince.putIfAbsent(node, now()) != null) return;
+        CompletableFuture<?> unused = world.stores.put(node, valueBytes).whenComplete((done, failure) -> {
+            longestWrite.merge(node, openNanos(node), Math::max);
+            writingSince.remove(node);
         });
     }
 
