@@ -121,7 +121,7 @@ enum AllCodecs {
     private static RingMessage randomRing(RandomGenerator random) {
         int node = random.nextInt();
         int target = random.nextInt();
-        return switch (random.nextInt(7)) {
+        return switch (random.nextInt(8)) {
             case 0 ->
                 new Token(
                         node,
@@ -174,6 +174,22 @@ enum AllCodecs {
                         entries);
             }
             case 5 -> new SilenceReport(node, target, ringId(random), list(random, 0, 40, () -> nodeId(random)));
+            case 6 ->
+                new HealthReport(
+                        node,
+                        target,
+                        random.nextInt(),
+                        random.nextLong(),
+                        random.nextInt(1 << 16),
+                        random.nextInt(1 << 16),
+                        new HealthReport.Ring(
+                                random.nextLong(), random.nextLong(), random.nextLong(), random.nextLong()),
+                        random.nextLong(),
+                        random.nextLong(),
+                        new HealthReport.Store(random.nextLong(), random.nextInt(), random.nextInt()),
+                        new HealthReport.Choice(
+                                random.nextLong(), random.nextLong(), random.nextLong(), random.nextLong()),
+                        list(random, 0, HealthReport.MAX_NODES, random::nextLong));
             default -> new HoldCancel(node, target, ringId(random));
         };
     }
