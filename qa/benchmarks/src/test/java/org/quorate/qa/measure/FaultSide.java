@@ -33,7 +33,9 @@ final class FaultSide implements AutoCloseable {
     static final int LARGE_WRITES_PER_SECOND = 4;
     private static final int OTHER_WRITES_PER_SECOND = 5;
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** The optimising compilers of so many JVMs would be a fault of their own. */
+    /** Lets the optimising compilers finish. */
+    private static final Duration WARM_UP = Duration.ofSeconds(25);
+    /** The optimising compilers of so many young JVMs would be a fault of their own. */
     private static final String ONE_COMPILER = "-XX:TieredStopAtLevel=1";
 
     final Product product;
@@ -45,6 +47,7 @@ final class FaultSide implements AutoCloseable {
     private final Map<Integer, HostProcess> members = new HashMap<>();
     private final Map<Integer, Long> spawnedNanos = new HashMap<>();
     private final Thread cleaner = new Thread(this::end);
+    private boolean isForLargeValues;
 
     /** {@code launcher} is the program that can slow the syncs. */
     FaultSide(Product product, int hosts, FaultOptions options, Optional<Path> launcher) {
@@ -59,11 +62,20 @@ final class FaultSide implements AutoCloseable {
     /** Starts the nodes and their load, and waits until all are whole. */
     void start() {
         for (int host : hosts()) {
-            if (product == Product.ETCD) startNode(host, commands.java(host, List.of(ONE_COMPILER)));
+            if (product == Product.ETCD)
+                startNode(host, commands.java(host, isForLargeValues ? List.of() : List.of(ONE_COMPILER)));
             start(host, false);
         }
         pace(hosts(), hosts(), false);
         int unused = awaitWhole();
+    }
+
+    /** The same for values of 1 MB. They need the optimising compiler: only it uses the processor's ciphers and hashes. */
+    void startForLargeValues() {
+        isForLargeValues = true;
+        start();
+        pace(hosts(), hosts(), true);
+        Await.pass(WARM_UP);
     }
 
     /** Starts the process with a host's replica. It has no load until {@link #pace}. */
@@ -81,7 +93,7 @@ final class FaultSide implements AutoCloseable {
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
                 "-Dorg.slf4j.simpleLogger.showDateTime=true",
                 "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"));
-        if (!hasBothCompilers) options.add(ONE_COMPILER);
+        if (!hasBothCompilers && !isForLargeValues) options.add(ONE_COMPILER);
         command.addAll(commands.java(host, options));
         startNode(host, command);
         members.put(host, nodes.get(host).process());
@@ -137,7 +149,7 @@ final class FaultSide implements AutoCloseable {
         return roles.indexOf(Role.LEADER) + 1;
     }
 
-    /** Whether {@code host} has a current replica that votes. For Quorate, {@code witness} says so. */
+    /** Whether {@code host} has a current replica that votes. For Quorate, asks {@code witness}. */
     boolean votes(int host, int witness) {
         if (product == Product.ETCD) return Role.valueOf(ask(host, "role")) != Role.STARTING;
         return words(witness, "votes").anyMatch(("" + host)::equals);

@@ -37,9 +37,9 @@ public final class MinorityFaults {
     /** Which clusters run at the same time. */
     private enum Together {
         NONE,
-        /** Those of the same size. */
+        /** Clusters of one size. */
         SIDES,
-        /** Those of the same product. */
+        /** Clusters of one product. */
         SIZES,
         ALL
     }
@@ -105,26 +105,34 @@ public final class MinorityFaults {
         Files.createDirectories(Path.of("target"));
         Path launcher = MinorityFaultRunner.compile();
         Runtime.getRuntime().addShutdownHook(new Thread(program::print));
-        for (List<Lane> batch : program.batches.values())
-            batch.stream()
-                    .map(lane -> CompletableFuture.runAsync(
-                            () -> program.run(lane, launcher), task -> new Thread(task).start()))
-                    .toList()
-                    .forEach(CompletableFuture::join);
+        program.runAll(launcher);
         System.exit(program.failures.get() == 0 ? 0 : 1);
     }
 
-    private void run(Lane lane, Path launcher) {
-        List<MinorityFault> round = new ArrayList<>(
-                faults.stream().filter(each -> each.appliesTo(lane.nodes)).toList());
-        // clusters that run together should not have their large values, or start their JVMs, at the same time
+    /** Large values need both cores, so each cluster has them alone. */
+    private void runAll(Path launcher) {
+        for (List<Lane> batch : batches.values())
+            batch.stream()
+                    .map(lane -> CompletableFuture.runAsync(
+                            () -> run(lane, false, launcher), task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        for (List<Lane> batch : batches.values()) batch.forEach(lane -> run(lane, true, launcher));
+    }
+
+    private void run(Lane lane, boolean hasLargeValues, Path launcher) {
+        List<MinorityFault> round = new ArrayList<>(faults.stream()
+                .filter(each -> each.appliesTo(lane.nodes) && each.hasLargeValues() == hasLargeValues)
+                .toList());
+        // clusters that run together should not start their JVMs at the same time
         Collections.rotate(round, options.sides().indexOf(lane.product) * 3 + (lane.nodes - 3) * 3);
         List<MinorityFault> left = new ArrayList<>();
         for (int i = 0; i < rounds; i++) left.addAll(round);
         while (!left.isEmpty() && failures.get() < MOST_FAILURES) {
             String what = lane.toString();
             try (FaultSide side = new FaultSide(lane.product, lane.nodes, options, Optional.of(launcher))) {
-                side.start();
+                if (hasLargeValues) side.startForLargeValues();
+                else side.start();
                 FaultTrials trials = new FaultTrials(side, options.length());
                 while (!left.isEmpty()) {
                     MinorityFault fault = left.remove(0);

@@ -89,7 +89,7 @@ public final class JvmNode {
         return new JvmNode(cluster, host, main, further);
     }
 
-    /** The same, with the words of {@code launcher} before the command of each process. */
+    /** Returns a node whose command begins with {@code launcher}. */
     static JvmNode withLauncher(
             CorosyncCluster cluster, int host, List<String> launcher, Class<?> main, String... further) {
         return new JvmNode(cluster, host, launcher, main, false, further);
