@@ -193,6 +193,7 @@ final class ReplicaDriver implements ReplicaGroup.Listener {
                 engine.votingNodes(),
                 engine.voterCount(),
                 engine.oldestRequest(),
+                engine.oldestRequestNanos(group.loop().nowNanos()),
                 engine.diskNanos(group.loop().nowNanos())));
     }
 

@@ -147,7 +147,7 @@ public final class HealthEngine implements Engine<HealthInput, HealthEffect> {
         if (input instanceof HealthInput.Received received) {
             onReport(received.report());
         } else if (input instanceof HealthInput.Store store) {
-            stalls.update(now, store.progress().orElse(null));
+            stalls.update(now, store.progress().orElse(null), roster.timers);
         } else if (input instanceof HealthInput.PeerGone gone) {
             Peer peer = peers.find(gone.node());
             if (peer != null) onEnded(peer);

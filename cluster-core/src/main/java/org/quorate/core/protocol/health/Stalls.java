@@ -52,10 +52,13 @@ final class Stalls {
         return nowNanos - removedNanos < timers.unheardNanos();
     }
 
-    void update(long nowNanos, @Nullable StoreProgress next) {
+    /** A write that is open when the reports begin counts with its age, but in a long queue only with a part of it. */
+    void update(long nowNanos, @Nullable StoreProgress next, HealthTimers timers) {
+        if (next != null && (store == null || store.oldestRequest() != next.oldestRequest())) {
+            long earliestNanos = lastLookNanos - (isFresh ? 0 : timers.waitingNanos());
+            oldestRequestNanos = Math.max(earliestNanos, nowNanos - next.requestNanos());
+        }
         isFresh = true;
-        if (next != null && (store == null || store.oldestRequest() != next.oldestRequest()))
-            oldestRequestNanos = lastLookNanos;
         store = next;
         lastLookNanos = nowNanos;
     }

@@ -9,10 +9,17 @@ import java.util.List;
  * @param voters the nodes whose present replicas vote
  * @param voterCount the number of all voters
  * @param oldestRequest the number of this node's oldest write that was sent and is not decided; 0 if there is none
+ * @param requestNanos for how long that write has been open
  * @param diskNanos how long the last or the present transaction has taken, whichever is longer
  */
 public record StoreProgress(
-        boolean isServing, int sequencer, List<Integer> voters, int voterCount, long oldestRequest, long diskNanos) {
+        boolean isServing,
+        int sequencer,
+        List<Integer> voters,
+        int voterCount,
+        long oldestRequest,
+        long requestNanos,
+        long diskNanos) {
     public StoreProgress {
         voters = List.copyOf(voters);
     }

@@ -64,6 +64,7 @@ public interface ReplicaGroup {
             List<NodeId> voters,
             int voterCount,
             long oldestRequest,
+            long requestNanos,
             long diskNanos) {}
 
     /** Receives the events of the group in the order of the ring. */

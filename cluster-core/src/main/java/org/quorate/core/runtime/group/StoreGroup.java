@@ -176,6 +176,7 @@ public final class StoreGroup implements ReplicaGroup {
                         now.voters().stream().map(NodeId::value).toList(),
                         now.voterCount(),
                         now.oldestRequest(),
+                        now.requestNanos(),
                         now.diskNanos()));
     }
 

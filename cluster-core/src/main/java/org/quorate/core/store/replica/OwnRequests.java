@@ -68,6 +68,13 @@ final class OwnRequests {
         return sent.isEmpty() ? 0 : sent.firstKey();
     }
 
+    /** Returns for how long that request has been open. */
+    long oldestNanos(long nowNanos) {
+        if (sent.isEmpty()) return 0;
+        Open open = sent.firstEntry().getValue();
+        return nowNanos - (open.deadlineNanos() - open.submitted.timeoutNanos());
+    }
+
     void submit(long nowNanos, ReplicaInput.Submit submitted) {
         Open open = new Open(submitted, nowNanos + submitted.timeoutNanos());
         unsent.add(open);

@@ -155,6 +155,11 @@ public class ReplicaEngine implements Engine<ReplicaInput, ReplicaEffect> {
         return replica.requests.oldest();
     }
 
+    /** Returns for how long that request has been open. */
+    public long oldestRequestNanos(long nowNanos) {
+        return replica.requests.oldestNanos(nowNanos);
+    }
+
     /** Returns how long the present transaction or a recent last one has taken, whichever is longer. */
     public long diskNanos(long nowNanos) {
         return Math.max(writingNanos(nowNanos), nowNanos - writtenNanos < 2 * DISK_TIMEOUT_NANOS ? lastWriteNanos : 0);

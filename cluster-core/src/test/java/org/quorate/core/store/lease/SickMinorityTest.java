@@ -37,6 +37,7 @@ class SickMinorityTest {
         "316, a one-way cut that the token passes does not stop the ring",
         "2953, a node that enters does not wait again when it gives up a slow disk",
         "2983, a write without an answer soon asks for the token",
+        "4477, a token that a deaf node releases does not restart the deadline of a write",
         "5750, the deadline of a write holds across a change of the ring",
         "12475, a node that was just asked for a report is not late",
         "15772, a node that returns from a cut does not displace a healthy one",
