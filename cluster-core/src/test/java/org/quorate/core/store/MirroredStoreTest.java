@@ -45,6 +45,7 @@ class MirroredStoreTest {
             StoreMirror mirror = mirror(store, "app");
             try (mirror) {
                 assertThat(switches.take().resolve("d/a")).hasContent("20");
+                StoreServiceTest.awaitCurrentReplicas(store);
                 store.admin().reset().join();
                 cluster.node(1).store().put("app/d/a", "21").join();
                 assertThat(switches.take().resolve("d/a")).hasContent("21");

@@ -354,11 +354,18 @@ class StoreServiceTest {
             ClusterStore store = cluster.node(3).store();
             long version = store.put("a", "1").join().version();
             store.watch("", change -> assertThat(change.version()).isGreaterThanOrEqualTo(version));
+            awaitCurrentReplicas(store);
             store.admin().reset().join();
             assertThat(store.get("a")).isPresent();
             store.put("a", "2").join();
             assertThat(store.get("a").map(StoreEntry::text)).hasValue("2");
         }
+    }
+
+    /** A write needs only a majority, but a reset needs one without this replica. */
+    static void awaitCurrentReplicas(ClusterStore store) {
+        await().until(() -> store.status().join().replicas().stream()
+                .allMatch(each -> each.isVoter() && each.state() == State.CURRENT));
     }
 
     @Test
@@ -367,6 +374,7 @@ class StoreServiceTest {
                 TestCluster.start(3, (number, builder) -> builder.dataDir(data.resolve("" + number)))) {
             ClusterStore store = cluster.node(3).store();
             store.put("a", "1").join();
+            awaitCurrentReplicas(store);
             // From the event loop, so that the first one cannot be complete before the second one begins.
             EventLoop loop = ((EmbeddedClusterManager) cluster.node(3))
                     .runtime()
