@@ -51,6 +51,7 @@ import org.quorate.core.join.client.JoinStep;
 import org.quorate.core.join.client.JoinerHost;
 import org.quorate.core.join.client.RenewClient;
 import org.quorate.core.join.server.JoinCounter;
+import org.quorate.core.join.server.MemberProbes;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessage.Purpose;
 import org.quorate.core.join.wire.MemberAddress;
@@ -372,6 +373,25 @@ class JoinTest extends JoinFixture {
                     .hasSize(10)
                     .startsWith("20150115T000000Z");
         }
+    }
+
+    @Test
+    void aMemberThatAnswersNoProbesYetIsNotTried() throws IOException {
+        world.probes = Optional.of((plan, joiner, limit) -> new MemberProbes.Window() {
+            @Override
+            public boolean includes(int nodeId) {
+                return false;
+            }
+
+            @Override
+            public void close() {}
+        });
+        world.probe = Optional.of((plan, own, limit) -> plan.members().stream()
+                .map(member -> new ProbeReport(member.name(), 0, false, false, -1, 0))
+                .toList());
+        world.restart(JoinWorld.LIMITS);
+        world.client(data).join(world.options(), world.credential());
+        world.assertWhole(data, "beside a member that is starting");
     }
 
     @Test

@@ -164,7 +164,7 @@ final class Enrolment {
                         + " were not tested, because these nodes are not reachable; test them later"));
     }
 
-    /** Makes the members answer probes, if possible. */
+    /** Makes the members answer probes, if possible. Leaves out those that are starting and answer none yet. */
     Probing probe() {
         if (member.probes().isEmpty()) return Probing.NONE;
         ClusterConfig config = member.admission().config().settings();
@@ -184,13 +184,12 @@ final class Enrolment {
         if (own.isEmpty() && ports.size() == 1 && !request.address().isEmpty())
             own = new TreeMap<>(Map.of(ports.firstKey(), request.address()));
         Duration limit = context.limits().sessionTimeout();
-        return new Probing(Optional.of(plan), member.probes().get().open(plan, own, limit));
+        MemberProbes.Window window = member.probes().get().open(plan, own, limit);
+        members.removeIf(each -> !window.includes(each.nodeId()));
+        return new Probing(Optional.of(new ProbePlan(plan.key(), ports, members)), window);
     }
 
-    /**
-     * Each node has a port of its own. Leaves out members whose address is not known, and those that are starting and
-     * answer no probes yet.
-     */
+    /** Each node has a port of its own. Also leaves out members whose address is not known. */
     private Probing probeRealAddresses(ClusterConfig config, Secret key) {
         MemberProbes probes = member.probes().orElseThrow();
         InetSocketAddress own = applicant.probed().orElseThrow();
