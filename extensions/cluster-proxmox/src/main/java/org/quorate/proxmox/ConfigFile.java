@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.ClusterConfig;
 
 /** This node's copy of {@code corosync.conf}. The methods block. */
 record ConfigFile(Path path) {
@@ -64,5 +65,9 @@ record ConfigFile(Path path) {
         } catch (IOException unsupported) {
             // some systems cannot force a directory
         }
+    }
+
+    static boolean hasDevice(ClusterConfig config) {
+        return config.quorumOptions().containsKey("device.model");
     }
 }

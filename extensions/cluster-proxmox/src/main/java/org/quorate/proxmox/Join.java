@@ -14,6 +14,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
 final class Join {
     private static final Logger LOG = LoggerFactory.getLogger(Join.class);
     private static final String NODES = "cluster/config/nodes/";
+    private static final Pattern UNRESOLVED = Pattern.compile("hostname lookup '([^']+)' failed");
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
     /** The node that the join has started. */
@@ -57,6 +60,8 @@ final class Join {
 
     /** Whether the cluster may still be working on the request to list this node. */
     private boolean isInDoubt;
+    /** The length of the node list for which the votes were checked. */
+    private int plannedNodes;
 
     private Join(NodeDirectory directory, JoinRequest request, ProxmoxApi api, Consumer<Progress> progress) {
         this.directory = directory;
@@ -149,16 +154,25 @@ final class Join {
         if (listed.isEmpty())
             throw new ClusterException(
                     Code.JOIN_REFUSED, api + " is in no cluster; create one there with 'pvecm create NAME'");
+        // only the daemon of the node that answers; the new configuration is checked, too
+        if (!api.send("GET", "cluster/config/qdevice", Map.of()).data().fields().isEmpty()) throw hasDevice();
         Set<String> offline = api.send("GET", "cluster/status", Map.of()).data().items().stream()
                 .filter(each -> each.get("online").text().equals("0"))
                 .map(each -> each.get("name").shown())
                 .collect(Collectors.toSet());
-        // Proxmox shows a running JVM as offline, too.
-        listed.stream().filter(each -> each.id() >= JoinPlan.FIRST_ID).forEach(each -> offline.remove(each.name()));
         JoinPlan plan = new JoinPlan(wish, listed, offline, request);
         ListedNode entry = plan.entry();
+        plannedNodes = listed.size() + 1;
         plan.warnings().forEach(each -> warn(each, 0.3));
         return entry;
+    }
+
+    private static ClusterException hasDevice() {
+        return new ClusterException(
+                Code.JOIN_REFUSED,
+                "the cluster has a QDevice. This node's vote replaces that of the device, and with both, the cluster"
+                        + " would not survive the loss of a node while this one is off; run 'pvecm qdevice remove' on"
+                        + " a node of the cluster, and join again");
     }
 
     private void add(ListedNode entry) throws IOException, InterruptedException {
@@ -178,10 +192,17 @@ final class Join {
         Arrays.fill(key, (byte) 0);
         directory.writeId(entry.id());
         directory.config().write(bytes(data, "corosync_conf"));
-        if (ClusterConfig.read(directory.config().path()).nodes().stream()
+        ClusterConfig config = ClusterConfig.read(directory.config().path());
+        if (ConfigFile.hasDevice(config)) throw hasDevice();
+        if (config.nodes().stream()
                 .noneMatch(
                         each -> each.id().value() == entry.id() && each.name().equals(entry.name())))
             throw api.notProxmox("its new configuration does not list this node");
+        if (config.nodes().size() > plannedNodes)
+            warn(
+                    "another node was added during this join, so the check of the votes is out of date; make sure"
+                            + " with 'pvecm status' that Proxmox's own nodes have a majority",
+                    0.5);
         data.get("warnings").items().stream().limit(20).forEach(each -> warn(each.shown(), 0.5));
     }
 
@@ -231,10 +252,12 @@ final class Join {
         try {
             api.get("cluster/config/join");
         } catch (ClusterException failed) {
-            warn(
-                    "the cluster's Join Information does not work now (" + failed.getMessage() + "); add the name "
-                            + name + " to DNS, or to /etc/hosts on each node of the cluster",
-                    0.9);
+            Matcher unresolved = UNRESOLVED.matcher(String.valueOf(failed.getMessage()));
+            String remedy = unresolved.find()
+                    ? "add the name " + unresolved.group(1) + " to DNS, or to /etc/hosts on each node of the cluster"
+                    : "each listed node needs a file /etc/pve/nodes/NAME/pve-ssl.pem, and a name in DNS or in"
+                            + " /etc/hosts on each node of the cluster";
+            warn("the cluster's Join Information does not work now (" + failed.getMessage() + "); " + remedy, 0.9);
         }
     }
 

@@ -194,10 +194,13 @@ final class JoinPlan {
         }
     }
 
+    /** Any JVM may be stopped at any time, and one with statistics is even shown as online. So none of them counts. */
     private void checkVotes(Set<String> offline) {
+        boolean areJvmsKnown = listed.stream().anyMatch(each -> each.id() < FIRST_ID);
         Map<Boolean, Long> votes = listed.stream()
                 .collect(Collectors.partitioningBy(
-                        each -> offline.contains(each.name()), Collectors.summingLong(ListedNode::votes)));
+                        each -> offline.contains(each.name()) || (areJvmsKnown && each.id() >= FIRST_ID),
+                        Collectors.summingLong(ListedNode::votes)));
         long present = votes.getOrDefault(false, 0L);
         long total = present + votes.getOrDefault(true, 0L) + 1;
         if (present <= total / 2)
@@ -206,8 +209,10 @@ final class JoinPlan {
                     !request.isForced(),
                     true,
                     Optional.empty(),
-                    "the other nodes that run have " + present + " of then " + total + " votes, so the cluster would"
-                            + " have no quorum whenever this node is off, and /etc/pve would be read-only"));
+                    "Proxmox's own running nodes have " + present + " of then " + total + " votes, so the cluster would"
+                            + " have no quorum whenever its JVMs are off, and /etc/pve would be read-only; start the"
+                            + " nodes that are off, or set 'quorum_votes: 0' for the other JVMs in"
+                            + " /etc/pve/corosync.conf"));
         else if (total % 2 == 0)
             warning(
                     "VOTES_EVEN",

@@ -1,10 +1,8 @@
 package org.quorate.proxmox;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +20,7 @@ import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.View;
+import org.quorate.proxmox.pmxcfs.FileTree;
 import org.quorate.proxmox.pmxcfs.FilesEngine;
 import org.quorate.proxmox.pmxcfs.GuestPath;
 import org.quorate.proxmox.pmxcfs.Inode;
@@ -30,7 +29,8 @@ import org.quorate.proxmox.pmxcfs.StatisticsEngine;
 
 /** A running node's part in pmxcfs: builds the parts, and passes them the events of the node. Thread-safe. */
 final class Membership implements ClusterListener {
-    private static final String HA_RESOURCES = "ha/resources.cfg";
+    /** The HA manager also runs without resources, and then remembers each node that was online. */
+    private static final List<String> HA_FILES = List.of("ha/resources.cfg", "ha/manager_status");
 
     /** What the application has switched on. */
     record Options(boolean allowsWrites, boolean showsSecrets, boolean hasStatistics) {}
@@ -48,8 +48,6 @@ final class Membership implements ClusterListener {
     private volatile boolean hasLowerNode;
     private volatile boolean isQuorate;
     private boolean wantsStatistics; // guarded by files
-    private @Nullable Inode resources; // guarded by files
-    private boolean hasServices; // guarded by files
 
     /** Joins nothing before {@link #start}. */
     Membership(ClusterManager node, ConfigFile configFile, Options options) {
@@ -112,17 +110,22 @@ final class Membership implements ClusterListener {
     private void decideOnStatistics() {
         if (!options.hasStatistics) return;
         boolean isFollowing = files.read(FilesEngine::isFollowing);
-        Inode found = files.read(FilesEngine::tree).find(HA_RESOURCES);
-        // A change makes a new inode.
-        if (!Objects.equals(found, resources))
-            hasServices = found != null
-                    && !ISO_8859_1.decode(found.content()).toString().isBlank();
-        resources = found;
-        boolean isSafe = isFollowing && !hasServices;
-        String why =
-                isFollowing ? HA_RESOURCES + " has services, which must not move here" : "it does not follow the files";
+        FileTree tree = files.read(FilesEngine::tree);
+        Optional<String> inUse =
+                HA_FILES.stream().filter(path -> hasText(tree.find(path))).findFirst();
+        boolean isSafe = isFollowing && inUse.isEmpty();
+        String why = isFollowing
+                ? inUse.orElse("") + " shows that HA is in use, which must not count on this node"
+                : "it does not follow the files";
         if (isSafe != wantsStatistics) statistics.accept(new Input.Wanted(isSafe, why));
         wantsStatistics = isSafe;
+    }
+
+    private static boolean hasText(@Nullable Inode file) {
+        if (file == null) return false;
+        for (ByteBuffer content = file.content(); content.hasRemaining(); )
+            if (!Character.isWhitespace(content.get())) return true;
+        return false;
     }
 
     List<NodeInfo> nodes() {

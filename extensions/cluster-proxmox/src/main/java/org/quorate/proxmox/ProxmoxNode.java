@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
@@ -25,6 +26,8 @@ import org.quorate.JoinRequest;
 import org.quorate.Link;
 import org.quorate.NodeId;
 import org.quorate.Progress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member of a Proxmox VE cluster. It has a live copy of the cluster's files, and follows the changes of its
@@ -39,11 +42,16 @@ import org.quorate.Progress;
  * }</pre>
  */
 public final class ProxmoxNode implements AutoCloseable {
-    /** The {@link Progress#step} of a warning of a join. Its message is also logged. */
+    /** The {@link Progress#step} of a warning of a join or a start. Its message is also logged. */
     public static final String WARNING = "WARNING";
 
     /** The {@link Progress#step} of the last message of a join, which explains the node's vote. */
     public static final String NOTE = "NOTE";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProxmoxNode.class);
+    private static final String BESIDE_DEVICE =
+            "the cluster has a QDevice, so it may not survive the loss of a node while this one is off. Keep only one of"
+                    + " them: remove this node with 'pvecm delnode', and before it joins again, run 'pvecm qdevice remove'";
 
     private final ClusterManager cluster;
     private final Membership membership;
@@ -153,7 +161,7 @@ public final class ProxmoxNode implements AutoCloseable {
          * Joins through Proxmox's API if the data directory contains no node. The request needs the password of
          * {@code root@pam} on the member, which is sent only to the certificate with the request's fingerprint and is not
          * stored. Its default port stands for 8006. With {@link JoinRequest#force}, the node also joins a cluster that then
-         * has no quorum without it.
+         * has no quorum without its JVMs. One with a QDevice is always refused.
          *
          * <p>The node gets one vote, with the effect of a quorum device. Besides the node list, the join writes {@code
          * nodes/NAME/pve-ssl.pem}, also without {@link #allowWrites}.
@@ -200,15 +208,15 @@ public final class ProxmoxNode implements AutoCloseable {
             return this;
         }
 
-        /** Shows {@code priv}, {@code nodes/NAME/priv} and the {@code .key} files. They are in memory either way. */
+        /** Shows {@code priv}, {@code nodes/NAME/priv} and the {@code .key} and {@code .keyring} files. They are in memory either way. */
         public Builder showSecrets() {
             showsSecrets = true;
             return this;
         }
 
         /**
-         * Receives the statistics of nodes and guests, as long as {@code ha/resources.cfg} is absent or empty. Proxmox VE
-         * shows the node as online meanwhile.
+         * Receives the statistics of nodes and guests, as long as {@code ha/resources.cfg} and {@code
+         * ha/manager_status} are absent or empty. Proxmox VE shows the node as online meanwhile.
          */
         public Builder withStatistics() {
             hasStatistics = true;
@@ -332,6 +340,10 @@ public final class ProxmoxNode implements AutoCloseable {
             ClusterManager node = await(builder.startAsync());
             try {
                 if (stored.isEmpty()) directory.writeId(node.self().id().value());
+                if (ConfigFile.hasDevice(ClusterConfig.read(directory.config().path()))) {
+                    LOG.warn(BESIDE_DEVICE);
+                    progress.accept(new Progress(WARNING, BESIDE_DEVICE, 1));
+                }
                 return new ProxmoxNode(
                         node, directory.config(), new Membership.Options(allowsWrites, showsSecrets, hasStatistics));
             } catch (IOException | RuntimeException failed) {

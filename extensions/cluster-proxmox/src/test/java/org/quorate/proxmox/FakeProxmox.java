@@ -201,6 +201,8 @@ public final class FakeProxmox implements AutoCloseable {
             case "GET cluster/config/apiversion" -> recorded(3);
             case "GET cluster/config/join" -> recorded(4);
             case "GET cluster/config/nodes" -> new Reply(200, "{\"data\":" + nodes() + "}");
+            case "GET cluster/config/qdevice" -> new Reply(200, "{\"data\":{}}");
+            case "GET cluster/status" -> new Reply(200, "{\"data\":" + states() + "}");
             case "POST cluster/config/nodes/NAME" -> add(name, form);
             case "DELETE cluster/config/nodes/NAME" -> {
                 listed.removeIf(each -> each.name().equals(name));
@@ -220,6 +222,14 @@ public final class FakeProxmox implements AutoCloseable {
                 200,
                 answer.substring(0, answer.indexOf("\"corosync_conf\"")) + "\"corosync_conf\": \""
                         + conf().replace("\n", "\\n") + "\"}}");
+    }
+
+    /** A JVM is offline, whether it runs or not. */
+    private List<String> states() {
+        return listed.stream()
+                .map(each -> "{\"type\":\"node\",\"name\":\"%s\",\"online\":%d}"
+                        .formatted(each.name(), each.id() < 1000 ? 1 : 0))
+                .toList();
     }
 
     private List<String> nodes() {

@@ -35,6 +35,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.JoinRequest;
 import org.quorate.Progress;
 import org.quorate.proxmox.FakeProxmox.Reply;
+import org.quorate.proxmox.pmxcfs.FakePmxcfs;
 import org.quorate.testkit.LoopbackAddress;
 
 /** A join is complete, or leaves the cluster's node list as it was, or names the command that restores it. */
@@ -161,6 +162,7 @@ class ProxmoxJoinTest {
                         new Reply(200, "{\"data\":[{\"name\":\"hp1\",\"online\":0}]}"),
                         Code.JOIN_REFUSED,
                         "no quorum"),
+                Arguments.of(ADD, new Reply(500, "{\"data\":null}"), Code.JOIN_REFUSED, "journalctl"),
                 Arguments.of(ADD, recorded(6), Code.JOIN_REFUSED, "by node 'hp2'. The cluster's " + AS_IT_WAS),
                 Arguments.of(
                         ADD,
@@ -213,11 +215,53 @@ class ProxmoxJoinTest {
 
     @Test
     void takesTheFirstFreeIdAndWarnsOfEvenVotes() {
+        pve.listed.set(0, new ListedNode("hp1", 1, 4, pve.listed.get(0).links()));
         pve.addNode("first", 1000, LoopbackAddress.random());
         pve.faults.put(ADD, usual -> recorded(5));
         failure(joining(), Code.JOIN_REFUSED);
         assertThat(messages("ADD")).containsExactly("adding jvm (1001) at " + address);
-        assertThat(messages(ProxmoxNode.WARNING)).singleElement().asString().contains("4 votes");
+        assertThat(messages(ProxmoxNode.WARNING)).singleElement().asString().contains("6 votes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aSecondJvmMustNotTakeTheMajorityFromProxmox(int online) {
+        pve.addNode("first", 1000, LoopbackAddress.random());
+        String states = "{\"data\":[{\"name\":\"hp1\",\"online\":1},{\"name\":\"first\",\"online\":" + online + "}]}";
+        pve.faults.put("GET cluster/status", usual -> new Reply(200, states));
+        assertThat(failure(joining(), Code.JOIN_REFUSED)).hasMessageContainingAll("2 of then 4", "quorum_votes: 0");
+        assertThat(pve.requests).doesNotContain(ADD);
+
+        pve.faults.put(ADD, usual -> recorded(5));
+        failure(joining(pve.request().force()), Code.JOIN_REFUSED);
+        assertThat(pve.requests).contains(ADD);
+    }
+
+    @Test
+    void refusesAClusterWithAQDevice() throws IOException {
+        pve.faults.put("GET cluster/config/qdevice", usual -> new Reply(200, "{\"data\":{\"Model\":\"Net\"}}"));
+        assertThat(failure(joining(pve.request().force()), Code.JOIN_REFUSED))
+                .hasMessageContaining("pvecm qdevice remove");
+        assertThat(pve.requests).doesNotContain(ADD);
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void undoesTheJoinIfOnlyTheConfigurationShowsTheQDevice() throws IOException {
+        String device = "quorum {\\n device {\\n model: net\\n votes: 1\\n net {\\n algorithm: ffsplit\\n"
+                + " host: 127.0.0.1\\n tls: on\\n }\\n }";
+        pve.faults.put(ADD, usual -> new Reply(200, usual.get().body().replace("quorum {", device)));
+        assertThat(failure(joining(), Code.JOIN_REFUSED)).hasMessageContainingAll("QDevice", AS_IT_WAS);
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void namesTheNodeWhoseNameDoesNotResolve() {
+        FakePmxcfs unused = pve.files();
+        String answer = "{\"message\":\"hostname lookup 'earlier' failed - Name or service not known\"}";
+        pve.faults.put("GET cluster/config/join", usual -> new Reply(500, answer));
+        joining().start().close();
+        assertThat(messages(ProxmoxNode.WARNING)).singleElement().asString().contains("add the name earlier to DNS");
     }
 
     static Stream<Arguments> lostAnswers() {
