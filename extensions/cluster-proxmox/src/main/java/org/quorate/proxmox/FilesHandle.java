@@ -14,7 +14,6 @@ import org.quorate.ClusterException.Code;
 import org.quorate.Registration;
 import org.quorate.StoreListener;
 import org.quorate.StoreSnapshot;
-import org.quorate.proxmox.pmxcfs.GuestPath;
 
 /** Checks the application's calls, and passes them on. */
 final class FilesHandle implements ProxmoxFiles {
@@ -123,11 +122,12 @@ final class FilesHandle implements ProxmoxFiles {
 
     @Override
     public CompletableFuture<ProxmoxLock> lockFile(String path, Duration wait) {
-        if (GuestPath.of(PathRules.raw(path)).isPresent())
-            return CompletableFuture.failedFuture(new ClusterException(
-                    Code.REFUSED,
-                    "no lock of the cluster protects \"" + path + "\"; change a guest through Proxmox's API"));
-        return lock("file-" + path.replace('.', '_').replace('/', '_'), wait);
+        return FileLocks.of(path)
+                .map(name -> lock(name, wait))
+                .orElseGet(() -> CompletableFuture.failedFuture(new ClusterException(
+                        Code.REFUSED,
+                        "no lock of the cluster protects \"" + path
+                                + "\"; change a guest or a node through Proxmox's API")));
     }
 
     @Override

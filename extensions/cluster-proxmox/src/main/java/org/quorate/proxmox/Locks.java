@@ -20,6 +20,8 @@ import org.quorate.proxmox.pmxcfs.Inode;
 import org.quorate.proxmox.pmxcfs.Operation;
 import org.quorate.proxmox.pmxcfs.RawNames;
 import org.quorate.proxmox.pmxcfs.Result;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The locks of this node. A lock is a directory, whose time its holder sets anew. The member with the lowest id deletes it
@@ -29,6 +31,10 @@ final class Locks {
     static final Duration RENEWAL = Duration.ofSeconds(10);
     static final Duration VALIDITY = Duration.ofSeconds(60);
 
+    /** How long a lock waits at least for a caller who has given up before. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
     private static final String DIRECTORY = "priv/lock";
 
     /** Those that are held or asked for. */
@@ -63,9 +69,9 @@ final class Locks {
                     "this node already holds or waits for " + MAX_LOCKS + " locks; close some of them");
         Request request = new Request(name, nanos.getAsLong() + wait.toNanos());
         waiting.add(request);
-        request.result.whenComplete((lock, failure) -> {
+        request.result.observe(() -> {
             waiting.remove(request);
-            if (!(lock instanceof Held)) room.release();
+            if (!(request.result.peek() instanceof Held)) room.release();
         });
         request.take();
         return request.result;
@@ -89,7 +95,7 @@ final class Locks {
     }
 
     private final class Request {
-        final CompletableFuture<ProxmoxLock> result = new CompletableFuture<>();
+        final LockFuture result = new LockFuture();
         private final String name;
         private final String path;
         private final long deadlineNanos;
@@ -122,7 +128,7 @@ final class Locks {
             }
             changes.check(path, answer);
             Held lock = new Held(
-                    name, path, requireNonNull(answer.tree().find(path)).number(), sentNanos);
+                    name, path, requireNonNull(answer.tree().find(path)).number(), sentNanos, result);
             held.add(lock);
             if (!result.complete(lock)) lock.giveBack();
         }
@@ -160,11 +166,16 @@ final class Locks {
         /** Tells this lock from a later one of the same name. */
         private final long inode;
 
+        private final LockFuture future;
+        private final long takenNanos;
+
         private long renewedNanos; // guarded by this
         private boolean hasEnded; // guarded by this
         private @Nullable CompletableFuture<Void> released; // guarded by this
 
-        Held(String name, String path, long inode, long sentNanos) {
+        Held(String name, String path, long inode, long sentNanos, LockFuture future) {
+            this.future = future;
+            takenNanos = sentNanos;
             this.name = name;
             this.path = path;
             this.inode = inode;
@@ -186,6 +197,12 @@ final class Locks {
         }
 
         CompletableFuture<?> renew() {
+            if (future.isAbandoned() && nanos.getAsLong() - takenNanos >= GRACE.toNanos()) {
+                String why = "released the " + this + ", because its caller had stopped waiting and did not collect it";
+                LOG.warn("{}", why);
+                future.obtrudeException(new ClusterException(Code.LEASE_LOST, why));
+                return release();
+            }
             Inode present = replica.tree().find(path);
             if (present == null || !isValid()) return CompletableFuture.completedFuture(null);
             long sentNanos = nanos.getAsLong();

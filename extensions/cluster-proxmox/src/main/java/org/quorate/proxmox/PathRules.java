@@ -18,7 +18,7 @@ record PathRules(boolean showsSecrets) {
     private static final Pattern PRIVATE = Pattern.compile("(nodes/[^/]+/)?priv(/.*)?", Pattern.DOTALL);
 
     /** Also the temporary files in which keys are written, and their backups. */
-    private static final Pattern KEY = Pattern.compile("\\.key($|[./])");
+    private static final Pattern KEY = Pattern.compile("\\.key(ring)?($|[./])");
 
     private static final Pattern RESERVED = Pattern.compile("(corosync\\.conf|priv/lock)(/.*)?", Pattern.DOTALL);
 

@@ -98,14 +98,16 @@ public interface ProxmoxFiles {
      * Fails like a change, with {@link ClusterException.Code#TIMEOUT} if another holder still has it after {@code wait},
      * and with {@link ClusterException.Code#REFUSED} for the names of Proxmox's HA manager, which begin with {@code ha_}.
      * The lock of a holder that has died is free after 120 s. Cancelling the future withdraws the request.
+     * After a {@code get} that has timed out, the lock is released unless somebody collects it within three seconds.
      *
      * @param wait zero to one day
      */
     CompletableFuture<ProxmoxLock> lock(String name, Duration wait);
 
     /**
-     * Takes the {@linkplain #lock lock} that Proxmox's tools take to change a file such as {@code storage.cfg}. They lock
-     * the file of a guest on its node alone, so that is refused.
+     * Takes the {@linkplain #lock lock} that Proxmox's tools take to change a file such as {@code storage.cfg}. That is
+     * {@code file-storage_cfg}, as for any other path, but HA, the firewall, SDN and {@code authkey.pub} have locks of
+     * their own. The file of a guest and {@code nodes/NAME/config} are locked on one node alone, so they are refused.
      */
     CompletableFuture<ProxmoxLock> lockFile(String path, Duration wait);
 

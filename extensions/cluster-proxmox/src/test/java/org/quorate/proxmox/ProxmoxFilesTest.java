@@ -138,7 +138,8 @@ class ProxmoxFilesTest {
         start();
         BlockingQueue<StoreChange> changes = new LinkedBlockingQueue<>();
         files.watch("", changes::add);
-        List<String> secrets = List.of("priv/shadow.cfg", "nodes/a/priv/x", "pve-www.key", "nodes/a/pve-ssl.key");
+        List<String> secrets = List.of(
+                "priv/shadow.cfg", "nodes/a/priv/x", "pve-www.key", "nodes/a/pve-ssl.key", "nodes/a/crash.keyring");
         for (String each : secrets) daemon.put(each, "secret");
         daemon.put("authkey.pub", "public");
         catchUp();
@@ -389,6 +390,8 @@ class ProxmoxFilesTest {
             assertThat(member.guests().get(0).statistics()).isEmpty();
             daemon.put("ha/resources.cfg", "");
             until(() -> status.members().size() == 2);
+            daemon.put("ha/manager_status", "{\"master_node\":\"a\"}");
+            until(() -> status.members().size() == 1);
         }
     }
 

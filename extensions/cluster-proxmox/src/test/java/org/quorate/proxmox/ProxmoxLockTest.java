@@ -1,10 +1,14 @@
 package org.quorate.proxmox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Clock;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +68,17 @@ class ProxmoxLockTest {
                 assertThat(daemon.tree().version())
                         .as("neither renewed nor deleted")
                         .isEqualTo(version + 1);
+
+                daemon.mkdirs("priv/lock/b");
+                await().atMost(Duration.ofMinutes(1)).until(() -> replica.tree().find("priv/lock/b") != null);
+                CompletableFuture<ProxmoxLock> abandoned = locks.acquire("b", Duration.ofMinutes(1));
+                assertThatThrownBy(() -> abandoned.get(0, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+                daemon.delete("priv/lock/b");
+                await().atMost(Duration.ofMinutes(1)).until(abandoned::isDone);
+                seconds.set(120);
+                locks.renew().join();
+                assertThat(replica.tree().find("priv/lock/b")).isNull();
+                assertThatThrownBy(abandoned::join).hasMessageContaining("did not collect it");
             } finally {
                 threads.close();
             }
