@@ -73,7 +73,11 @@ public interface ClusterStore {
         return snapshot().list(directory);
     }
 
-    /** Returns the newest version that this node knows. */
+    /**
+     * Returns the newest version that this node knows. Never blocks, so a node that has started without data returns
+     * version 0, and then older versions, until it has caught up. Use {@link #latest} or {@link #watch} where that must
+     * not be taken for an empty store.
+     */
     StoreSnapshot snapshot();
 
     /**
@@ -106,7 +110,7 @@ public interface ClusterStore {
      * Watches the entry at {@code path} and everything below it; the empty path is the whole store. The listener
      * receives the present entries first and then every change, without gaps. A listener that is slower than the
      * changes receives several of them merged into one. Like all callbacks, it must not block: the node calls one after
-     * another.
+     * another. On a node that has started without data, the first call waits until its replica is up to date.
      *
      * @throws ClusterException with {@link ClusterException.Code#QUEUE_FULL} if this node already has 1024 watches,
      *     with {@link ClusterException.Code#CLOSED} if it has stopped

@@ -99,6 +99,7 @@ final class LocalReplica {
         warning = group.loop().newAlarm(this::warn);
         setWarning(group.loop().nowNanos() + WARN_NANOS);
         begin(content, true);
+        if (content.tree().version() > 0) watches.known();
     }
 
     private void setWarning(long deadlineNanos) {
@@ -321,6 +322,7 @@ final class LocalReplica {
         @Override
         public void serving() {
             data.show();
+            watches.known();
             setWarning(Long.MAX_VALUE);
             if (isWarned) LOG.info("node {}: the store is writable", self);
             isWarned = false;

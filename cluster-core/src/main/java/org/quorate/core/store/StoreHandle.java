@@ -65,12 +65,18 @@ record StoreHandle(
 
     @Override
     public Registration watch(String path, StoreListener listener) {
-        return watches.add(StorePath.any(path), OptionalLong.empty(), listener);
+        return watch(path, OptionalLong.empty(), listener);
     }
 
     @Override
     public Registration watch(String path, long afterVersion, StoreListener listener) {
-        return watches.add(StorePath.any(path), OptionalLong.of(afterVersion), listener);
+        return watch(path, OptionalLong.of(afterVersion), listener);
+    }
+
+    private Registration watch(String path, OptionalLong afterVersion, StoreListener listener) {
+        return isForCluster
+                ? watches.add(StorePath.any(path), afterVersion, listener)
+                : watches.addOnceKnown(StorePath.any(path), afterVersion, listener);
     }
 
     @Override

@@ -37,6 +37,7 @@ final class Watches {
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isQueued = new AtomicBoolean();
     private final LongAdder merged = new LongAdder();
+    private volatile boolean isKnown;
     private volatile @Nullable ClusterException stopped;
 
     Watches(TreeHistory history, Callbacks callbacks) {
@@ -55,7 +56,21 @@ final class Watches {
      * @param afterVersion the version after which it continues; empty to begin with all present entries
      */
     Registration add(String path, OptionalLong afterVersion, StoreListener listener) {
-        Watch watch = new Watch(path, afterVersion, listener);
+        return add(new Watch(path, afterVersion, false, listener));
+    }
+
+    /** Adds a watch that is not called before {@link #known}, so that it cannot mistake missing data for an empty store. */
+    Registration addOnceKnown(String path, OptionalLong afterVersion, StoreListener listener) {
+        return add(new Watch(path, afterVersion, true, listener));
+    }
+
+    /** The history has had the data of a store: from the disk, or when the replica was first up to date. */
+    void known() {
+        isKnown = true;
+        changed();
+    }
+
+    private Registration add(Watch watch) {
         ClusterException why = stopped;
         if (why != null) throw why;
         synchronized (watches) {
@@ -82,15 +97,20 @@ final class Watches {
         isQueued.set(false);
         boolean isDone = true;
         Iterator<Watch> present = watches.iterator();
+        boolean isEndKnown = isKnown;
         // the same for all, or slow watches would each keep another version
         Version end = history.newestVersion();
-        while (present.hasNext()) isDone &= present.next().deliver(end);
+        while (present.hasNext()) {
+            Watch watch = present.next();
+            if (isEndKnown || !watch.waits) isDone &= watch.deliver(end);
+        }
         if (!isDone) changed();
     }
 
     private final class Watch implements Registration {
         private final String path;
         private final OptionalLong afterVersion;
+        private final boolean waits;
         private final StoreListener listener;
         private volatile boolean closed;
         // of the last version that was delivered; only callbacks read them
@@ -98,7 +118,8 @@ final class Watches {
         private long lastVersion;
         private volatile @Nullable TreeEntry lastEntry;
 
-        Watch(String path, OptionalLong afterVersion, StoreListener listener) {
+        Watch(String path, OptionalLong afterVersion, boolean waits, StoreListener listener) {
+            this.waits = waits;
             this.path = path;
             this.afterVersion = afterVersion;
             this.listener = listener;
