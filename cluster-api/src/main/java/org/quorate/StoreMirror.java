@@ -7,11 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException.Code;
@@ -29,12 +32,13 @@ import org.quorate.spi.MirrorSource.Content;
  * }</pre>
  *
  * <p>{@code conf/current} is a symbolic link to a complete directory of one version, which is on disk before the link
- * names it. A reader that resolves the link once sees all of a transaction or none of it. That directory stays until the
- * switch after the next one. File names are in UTF-8, whatever the locale.
+ * names it. A reader that resolves the link once sees all of a transaction or none of it. That directory stays for 5 s
+ * after the next switch, and at least until the one after it. File names are in UTF-8, whatever the locale.
  *
  * <p><b>The last version stays</b> without quorum, after the node or the mirror has stopped, while the replica has no
  * data, and while a write fails, which is repeated each second. The mirror goes back to a lower version, as after a
- * restore, only if {@link ClusterStore#latest} confirms it and the store has the mirrored entry.
+ * restore, only if {@link ClusterStore#latest} confirms it and the store has the mirrored entry. It deletes all files only
+ * if that entry was deleted in the store from which they came: not for a new store, and not for another path.
  *
  * <p>Each mirror has one daemon thread, which writes the files and calls the listener. Changes that arrive meanwhile are
  * merged. The file system must have POSIX permissions and symbolic links.
@@ -65,6 +69,13 @@ public final class StoreMirror implements AutoCloseable {
         void onSwitch(Path current) throws Exception;
 
         /**
+         * Called before each switch, with the complete directory that is about to become current. If it throws, the last
+         * version stays, and {@link #onProblem} is called. The mirror tries again at the next change, or after a minute.
+         * It must not change the files. The default accepts all.
+         */
+        default void check(Path candidate) throws Exception {}
+
+        /**
          * Called if the mirror cannot follow the store, at most once a minute for the same problem, and if
          * {@link #onSwitch} has thrown. The mirror tries again by itself. The default logs a warning with
          * {@link System.Logger}.
@@ -81,6 +92,7 @@ public final class StoreMirror implements AutoCloseable {
     private final Listener listener;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = new Thread(this::run, "quorate-mirror");
+    private final CompletableFuture<Path> firstCurrent = new CompletableFuture<>();
     private volatile boolean isClosed;
 
     // Confined to the mirror's thread.
@@ -88,7 +100,19 @@ public final class StoreMirror implements AutoCloseable {
     /** Whether the watch began after {@link MirrorSource#catchUp}, and its content has not been used yet. */
     private boolean isConfirmed;
 
+    /** Whether the files come from the present watch, whose versions have only grown since. */
+    private boolean isUnbroken;
+    /** The content that the files have, until its origin is recorded. */
+    private @Nullable Content unrecorded;
+    /** Whether the check has refused the newest content. */
+    private boolean isRefused;
+    /** Whether the files have had the store's content since the start. */
+    private boolean hasFollowed;
+
     private long shownVersion;
+    /** When to follow the store again without a change. */
+    private OptionalLong retryNanos = OptionalLong.empty();
+
     private @Nullable Path announced;
     /** Zero unless the listener has failed for {@link #announced}. */
     private long listenerRetryNanos;
@@ -120,11 +144,11 @@ public final class StoreMirror implements AutoCloseable {
      * Starts a mirror. It does not wait for the files: the listener is called when they are there.
      *
      * @param path the directory of the store whose entries become files; the empty path is the whole store. A value
-     *     becomes one file of its name, and a missing entry an empty directory
+     *     becomes one file of its name, and a missing entry an empty directory, unless there are files of another origin
      * @param directory missing, empty, or that of an earlier mirror
      * @throws IllegalArgumentException if {@code path} is invalid
      * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if the directory has other files or a running
-     *     mirror, cannot be written, or can be written by every user; and like {@link ClusterStore#watch}
+     *     mirror, cannot be written, can be written by every user, or belongs to another one than root; and like {@link ClusterStore#watch}
      */
     public static StoreMirror start(ClusterStore store, String path, Path directory, Access access, Listener listener) {
         store.watch(path, change -> {}).close(); // fails here if the node has stopped, not later on the thread
@@ -145,18 +169,22 @@ public final class StoreMirror implements AutoCloseable {
         return mirror;
     }
 
+    /**
+     * Completes with the current directory when it first has the content of the store, as far as the replica knows it,
+     * and the listener has returned for it. Its stages run on the mirror's thread. Fails with {@link Code#CLOSED} if the
+     * mirror is closed before.
+     */
+    public CompletableFuture<Path> whenCurrent() {
+        return firstCurrent.copy();
+    }
+
     private void run() {
         try {
             announce();
-            while (!isClosed) {
-                wakeUps.drainPermits();
-                boolean isDone = attempt(this::follow);
-                announce();
-                isDone = isDone && attempt(directory::removeOld);
-                if (!isDone) sleep(RETRY_NANOS);
-                else sleep(listenerRetryNanos == 0 ? Long.MAX_VALUE : listenerDueNanos - System.nanoTime());
-            }
+            removeOld();
+            for (boolean isDue = true; !isClosed; ) isDue = round(isDue);
         } finally {
+            firstCurrent.completeExceptionally(new ClusterException(Code.CLOSED, "the mirror " + root + " is closed"));
             try {
                 endWatch();
             } finally {
@@ -165,11 +193,42 @@ public final class StoreMirror implements AutoCloseable {
         }
     }
 
-    private void sleep(long nanos) {
+    /** Follows the store if that {@code isDue}, and sleeps. Returns whether it is due then. */
+    private boolean round(boolean isDue) {
+        if (isDue) {
+            LockSupport.parkNanos(directory.nanosUntilSwitch());
+            wakeUps.drainPermits();
+            boolean isDone = attempt(this::follow);
+            announce();
+            isDone = isDone && attempt(this::recordOrigin);
+            if (isDone && !isRefused) retryNanos = OptionalLong.empty();
+            else retryNanos = OptionalLong.of(System.nanoTime() + (isDone ? REPORT_AGAIN_NANOS : RETRY_NANOS));
+        } else {
+            announce();
+        }
+        if (hasFollowed && listenerRetryNanos == 0) directory.current().ifPresent(firstCurrent::complete);
+        removeOld();
+        long now = System.nanoTime();
+        long nanos = Math.max(RETRY_NANOS, directory.nanosUntilRemoval());
+        if (listenerRetryNanos != 0) nanos = Math.min(nanos, listenerDueNanos - now);
+        if (retryNanos.isPresent()) nanos = Math.min(nanos, retryNanos.getAsLong() - now);
+        return sleep(nanos) || (retryNanos.isPresent() && retryNanos.getAsLong() - System.nanoTime() <= 0);
+    }
+
+    /** Returns whether the watch has woken the thread. */
+    private boolean sleep(long nanos) {
         try {
-            if (!isClosed) wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+            return !isClosed && wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException ignored) {
-            // Only isClosed ends the thread.
+            return false; // Only isClosed ends the thread.
+        }
+    }
+
+    private void removeOld() {
+        try {
+            if (!isClosed) directory.removeOld();
+        } catch (IOException | RuntimeException failure) {
+            reportOnce("the mirror " + root + " goes on, but cannot remove old files: " + reason(failure), failure);
         }
     }
 
@@ -182,14 +241,16 @@ public final class StoreMirror implements AutoCloseable {
             if (!isClosed) step.run();
             return true;
         } catch (IOException | InterruptedException | ExecutionException | RuntimeException | Error failure) {
-            String message = "the mirror " + root + " keeps its files and tries again: " + reason(failure);
-            if (!message.equals(reported) || System.nanoTime() - reportedNanos > REPORT_AGAIN_NANOS) {
-                reported = message;
-                reportedNanos = System.nanoTime();
-                report(message, failure);
-            }
+            reportOnce("the mirror " + root + " keeps its files and tries again: " + reason(failure), failure);
             return false;
         }
+    }
+
+    private void reportOnce(String message, Throwable cause) {
+        if (message.equals(reported) && System.nanoTime() - reportedNanos <= REPORT_AGAIN_NANOS) return;
+        reported = message;
+        reportedNanos = System.nanoTime();
+        report(message, cause);
     }
 
     private void follow() throws IOException, InterruptedException, ExecutionException {
@@ -205,18 +266,73 @@ public final class StoreMirror implements AutoCloseable {
             return;
         }
         isConfirmed = false;
-        if (isOlder && content.entries().keySet().stream().allMatch(this::isInEveryStore))
-            throw new ClusterException(
-                    Code.NOT_FOUND,
-                    "the files are of version " + shownVersion + ", but the store has a lower one and nothing at \""
-                            + path + "\"; if it is a new store, import the backup");
-        directory.show(content.version(), relative(content.entries()));
+        if (isOlder) {
+            // Even with the same id, that store will pass the version of the files without having had them.
+            isUnbroken = false;
+            directory.setOrigin(Optional.empty(), path);
+        }
+        if (wouldDeleteAll(content) && !isFromThisStore()) throw missingEntry(isOlder);
+        isRefused = !directory.show(content.version(), relative(content.entries()), this::accepts);
+        if (isRefused) return;
         shownVersion = content.version();
+        unrecorded = content;
+        isUnbroken = true;
+        hasFollowed = true;
         reported = "";
     }
 
-    private boolean isInEveryStore(String entry) {
-        return path.isEmpty() && (entry + "/").startsWith(ClusterStore.CLUSTER + "/");
+    private boolean wouldDeleteAll(Content content) throws IOException {
+        if (isBelow(path, ClusterStore.EPHEMERAL)) return false; // no backup brings those back
+        if (!path.isEmpty())
+            return content.entries().isEmpty() && !directory.names().isEmpty();
+        return content.entries().keySet().stream().allMatch(StoreMirror::isInAnyStore)
+                && !directory.names().stream().allMatch(StoreMirror::isInAnyStore);
+    }
+
+    private static boolean isInAnyStore(String entry) {
+        return isBelow(entry, ClusterStore.CLUSTER) || isBelow(entry, ClusterStore.EPHEMERAL);
+    }
+
+    private static boolean isBelow(String entry, String directory) {
+        return (entry + "/").startsWith(directory + "/");
+    }
+
+    private boolean isFromThisStore() throws InterruptedException, ExecutionException {
+        return source.storeId().get().map(id -> directory.hasOrigin(id, path)).orElse(isUnbroken);
+    }
+
+    private ClusterException missingEntry(boolean isOlder) {
+        return new ClusterException(
+                Code.NOT_FOUND,
+                "the files are of version " + shownVersion
+                        + (isOlder
+                                ? ", but the store has a lower one and"
+                                : " of another store or path, and this store has")
+                        + " nothing at \"" + path + "\"; check the path. If it is a new store, import the backup. To"
+                        + " delete the files, create an empty directory at that path");
+    }
+
+    private boolean accepts(Path candidate) {
+        try {
+            listener.check(candidate);
+            return true;
+        } catch (Exception | Error thrown) {
+            report(
+                    "the mirror " + root + " keeps its files, because the new ones have failed their check: "
+                            + reason(thrown),
+                    thrown);
+            return false;
+        }
+    }
+
+    /** Runs after the listener, so that asking the source delays no switch. */
+    private void recordOrigin() throws IOException, InterruptedException, ExecutionException {
+        Content shown = unrecorded;
+        if (shown == null) return;
+        Optional<UUID> id = source.storeId().get();
+        // the id may be that of a store which has replaced this one meanwhile
+        if (read().filter(now -> now.version() >= shown.version()).isPresent()) directory.setOrigin(id, path);
+        unrecorded = null;
     }
 
     private Optional<Content> read() {
@@ -236,6 +352,8 @@ public final class StoreMirror implements AutoCloseable {
         MirrorSource.Watch ending = watch;
         watch = null;
         isConfirmed = false;
+        isUnbroken = false;
+        unrecorded = null;
         if (ending != null) ending.close();
     }
 
@@ -335,6 +453,11 @@ public final class StoreMirror implements AutoCloseable {
         @Override
         public CompletableFuture<?> catchUp() {
             return store.latest();
+        }
+
+        @Override
+        public CompletableFuture<Optional<UUID>> storeId() {
+            return store.status().thenApply(StoreStatus::id);
         }
     }
 }

@@ -3,15 +3,18 @@ package org.quorate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -45,6 +48,7 @@ class StoreMirrorTest {
         volatile Content content;
         volatile Runnable changed = () -> {};
         volatile boolean hasMajority = true;
+        volatile Optional<UUID> id = Optional.empty();
         final AtomicBoolean breaks = new AtomicBoolean();
 
         /** Takes paths below {@code app} and values in turn; the value {@code /} makes a directory. */
@@ -79,6 +83,11 @@ class StoreMirrorTest {
         }
 
         @Override
+        public CompletableFuture<Optional<UUID>> storeId() {
+            return CompletableFuture.completedFuture(id);
+        }
+
+        @Override
         public CompletableFuture<?> catchUp() {
             return hasMajority
                     ? CompletableFuture.completedFuture(null)
@@ -106,6 +115,11 @@ class StoreMirrorTest {
             }
 
             @Override
+            public void check(Path candidate) throws IOException {
+                if (Files.exists(candidate.resolve("broken"))) throw new IOException("a syntax error");
+            }
+
+            @Override
             public void onProblem(String message, Throwable cause) {
                 problems.add(message);
             }
@@ -129,12 +143,22 @@ class StoreMirrorTest {
         }
     }
 
+    private static void awaitRemoval(Path generation) {
+        await().atMost(Duration.ofSeconds(30)).until(() -> !Files.exists(generation));
+    }
+
+    private void restart() throws InterruptedException {
+        mirror.close();
+        mirror = start(root, Access.OWNER);
+        switches.take(); // what the directory had
+    }
+
     private static String mode(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }
 
     @Test
-    void sharesUnchangedFilesAndKeepsOnlyThePreviousDirectory() throws Exception {
+    void sharesUnchangedFilesAndKeepsOldDirectoriesForSomeSeconds() throws Exception {
         Path first = startWith(5, "same", "s", "a", "1", "d", "/", "d/x", "x");
         Path second = change(6, "same", "s", "a", "/", "a/b", "2", "d", "value");
         assertThat(root.resolve("current").toRealPath()).isEqualTo(second);
@@ -145,7 +169,8 @@ class StoreMirrorTest {
         assertThat(second.resolve("d")).hasContent("value");
         assertThat(names(change(7))).isEmpty();
         change(8, "a", "3");
-        assertThat(first).doesNotExist();
+        assertThat(first.resolve("a")).hasContent("1");
+        awaitRemoval(first);
         assertThat(problems).isEmpty();
     }
 
@@ -205,7 +230,7 @@ class StoreMirrorTest {
                     .isFalse();
         change(3, "a", "1");
         change(4, "a", "2");
-        assertThat(first).doesNotExist();
+        awaitRemoval(first);
         assertThat(names(outside)).containsExactly("x");
 
         Files.createSymbolicLink(root.resolve("5-v5"), outside);
@@ -269,6 +294,68 @@ class StoreMirrorTest {
         assertThat(change(2, "a", "restored").resolve("a")).hasContent("restored");
         source.hasMajority = false;
         assertThat(change(3, "a", "next").resolve("a")).hasContent("next");
+    }
+
+    @Test
+    void aNewStoreDoesNotEmptyItWhenItsVersionPassesThatOfTheFiles() throws Exception {
+        startWith(5, "a", "1");
+        source.set(1);
+        assertThat(problems.take()).contains("import the backup");
+        source.set(9);
+        assertThat(problems.take()).contains("another store or path", "\"app\"");
+        assertThat(root.resolve("current/a")).hasContent("1");
+    }
+
+    @Test
+    void followsADeletionWhileItWasStoppedOnlyInTheSameStore() throws Exception {
+        Optional<UUID> own = Optional.of(new UUID(1, 2));
+        source.id = own;
+        startWith(5, "a", "1");
+        mirror.whenCurrent().get();
+        mirror.close();
+        assertThat(root.resolve(".quorate-mirror"))
+                .hasContent("quorate-mirror 2\n00000000-0000-0001-0000-000000000002\napp\n");
+
+        source.id = Optional.of(new UUID(3, 4));
+        source.set(9);
+        restart();
+        assertThat(problems.take()).contains("another store or path");
+        source.id = own;
+        assertThat(switches.take()).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "quorate-mirror 2\n00000000-0000-0001-0000-000000000002\nweb\n", "quorate-mirror 3\n"})
+    void keepsFilesOfAnUnknownOriginOrAnotherPathUntilTheEntryExists(String marker) throws Exception {
+        source.id = Optional.of(new UUID(1, 2));
+        startWith(5, "a", "1");
+        mirror.close();
+        Files.writeString(root.resolve(".quorate-mirror"), marker);
+        source.set(9);
+        restart();
+        assertThat(problems.take()).contains("nothing at \"app\"");
+        assertThat(root.resolve("current/a")).hasContent("1");
+        assertThat(change(10, "b", "2").resolve("b")).hasContent("2");
+    }
+
+    @Test
+    void filesThatFailTheCheckDoNotBecomeCurrent() throws Exception {
+        Path first = startWith(1, "a", "1");
+        source.set(2, "broken", "2");
+        assertThat(problems.take()).contains("failed their check: a syntax error");
+        assertThat(root.resolve("current").toRealPath()).isEqualTo(first);
+        assertThat(change(3, "a", "3").resolve("a")).hasContent("3");
+        assertThat(names(root)).noneMatch(each -> each.endsWith("-v2"));
+    }
+
+    @Test
+    void manyChangesLeaveABoundedNumberOfDirectories() throws Exception {
+        startWith(1, "a", "1");
+        long start = System.nanoTime();
+        for (int version = 2; version <= 45; version++) change(version, "a", "" + version);
+        long tenths = Duration.ofNanos(System.nanoTime() - start).toMillis() / 100;
+        assertThat(names(root).stream().filter(each -> each.contains("-v")).count())
+                .isLessThanOrEqualTo(34 + tenths);
     }
 
     @Test

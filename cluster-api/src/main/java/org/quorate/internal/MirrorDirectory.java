@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static org.quorate.internal.OldGenerations.list;
 
 import java.io.IOException;
 import java.net.URI;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -31,11 +33,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,17 +48,28 @@ import org.jspecify.annotations.Nullable;
  * {@code current} names it. The number grows even if the versions of the store go backwards, so a reader never finds
  * other content under a name that it has resolved. The old generation is compared by content, because the versions of
  * entries repeat in a restored store. No symbolic link in the directory is followed.
+ *
+ * <p>The marker is empty (format 1), or names the {@linkplain #hasOrigin origin} of the files in three lines: {@code
+ * quorate-mirror 2}, the store's id and the path. Any other content counts as an unknown origin.
  */
 public final class MirrorDirectory implements AutoCloseable {
     private static final String CURRENT = "current";
     private static final String NEXT = ".next";
     private static final String MARKER = ".quorate-mirror";
+    private static final int MAX_MARKER_BYTES = 16_384;
     private static final String LOCK = ".lock";
     private static final Pattern GENERATION = Pattern.compile("[0-9]{1,18}-v[0-9]{1,18}");
     private static final Pattern PLAIN_NAMES = Pattern.compile("[ -~]*");
     private static final Set<PosixFilePermission> OPEN_DIRECTORY = PosixFilePermissions.fromString("rwxr-xr-x");
 
+    /** Looks at a generation before it becomes current. */
+    public interface Check {
+        /** Returns false to discard it. */
+        boolean accepts(Path generation);
+    }
+
     private final Path root;
+    private final OldGenerations old = new OldGenerations();
     private final Set<PosixFilePermission> fileMode;
     private final Set<PosixFilePermission> directoryMode;
     private final List<FileChannel> locks = new ArrayList<>();
@@ -65,6 +79,8 @@ public final class MirrorDirectory implements AutoCloseable {
     private @Nullable Path current;
     private @Nullable Path previous;
     private long lastNumber;
+    /** The content of the marker. */
+    private byte[] origin = {};
 
     private MirrorDirectory(Path root, boolean isPublic) {
         this.root = root;
@@ -103,6 +119,9 @@ public final class MirrorDirectory implements AutoCloseable {
             lock(LOCK, false);
             force(root);
             findGenerations();
+            ByteBuffer marker = ByteBuffer.allocate(MAX_MARKER_BYTES);
+            locks.get(0).read(marker, 0);
+            origin = Arrays.copyOf(marker.array(), marker.position());
             lockKey = attributes(root.resolve(LOCK)).fileKey();
         } catch (IOException | RuntimeException failure) {
             close();
@@ -113,6 +132,13 @@ public final class MirrorDirectory implements AutoCloseable {
     private void refuseForeignFiles() throws IOException {
         if (Files.getPosixFilePermissions(root).contains(PosixFilePermission.OTHERS_WRITE))
             throw new IOException("every user can write to it; choose another directory, or run chmod o-w");
+        OptionalInt user = Posix.user();
+        if (user.isPresent()
+                && Files.getAttribute(root, "unix:uid") instanceof Integer owner
+                && owner != 0
+                && owner != user.getAsInt())
+            throw new IOException("it belongs to another user (" + Files.getOwner(root) + "), who could redirect what"
+                    + " the mirror writes and deletes; run the mirror as that user, or change the owner with chown");
         List<Path> files = list(root);
         boolean isMarked = Files.exists(root.resolve(MARKER), NOFOLLOW_LINKS);
         for (Path file : files)
@@ -157,6 +183,7 @@ public final class MirrorDirectory implements AutoCloseable {
             lastNumber = Math.max(lastNumber, number(each));
             if (each.equals(linked)) current = each;
             else if (current == null) previous = each;
+            if (current == null) old.keep(each);
         }
     }
 
@@ -183,14 +210,53 @@ public final class MirrorDirectory implements AutoCloseable {
         return current == null ? 0 : Long.parseLong(name(current).split("-v")[1]);
     }
 
+    /** Returns the names in the current generation. */
+    public List<String> names() throws IOException {
+        if (current == null || !Files.isDirectory(current, NOFOLLOW_LINKS)) return List.of();
+        return list(current).stream().map(MirrorDirectory::name).toList();
+    }
+
+    /** Returns whether the files are known to come from this path of this store. */
+    public boolean hasOrigin(UUID store, String path) {
+        return Arrays.equals(origin, origin(store, path));
+    }
+
+    /** Records where the files come from; an empty {@code store} if that is not known. */
+    public void setOrigin(Optional<UUID> store, String path) throws IOException {
+        checkLock();
+        byte[] next = store.map(id -> origin(id, path)).orElse(new byte[0]);
+        if (Arrays.equals(origin, next)) return;
+        FileChannel marker = locks.get(0); // closing another channel would drop its lock
+        origin = new byte[0];
+        marker.truncate(0);
+        for (ByteBuffer rest = ByteBuffer.wrap(next); rest.hasRemaining(); ) marker.write(rest, rest.position());
+        marker.force(true);
+        origin = next;
+    }
+
+    private static byte[] origin(UUID store, String path) {
+        return ("quorate-mirror 2\n" + store + "\n" + path + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns how long the next switch has to wait, because many generations are kept for their readers. */
+    public long nanosUntilSwitch() {
+        return old.nanosUntilSwitch();
+    }
+
+    /** Returns the time until {@link #removeOld} has work, or {@link Long#MAX_VALUE}. */
+    public long nanosUntilRemoval() {
+        return old.nanosUntilDue();
+    }
+
     /**
      * Switches to a new generation, unless the current one has exactly these entries. Readers see all or nothing of it,
      * also after a failure.
      *
      * @param entries the value at each relative path; empty for a directory
+     * @return false if {@code check} has refused them
      * @throws IllegalArgumentException if one is not a valid path of the store
      */
-    public void show(long version, Map<String, Optional<byte[]>> entries) throws IOException {
+    public boolean show(long version, Map<String, Optional<byte[]>> entries, Check check) throws IOException {
         SortedMap<Path, Optional<byte[]>> wanted = new TreeMap<>(); // each directory before its entries
         entries.forEach((path, value) -> wanted.put(relative(path), value));
         checkLock();
@@ -203,8 +269,11 @@ public final class MirrorDirectory implements AutoCloseable {
         if (!isSame || !Objects.equals(current, linked())) {
             Path next = root.resolve((lastNumber + 1) + "-v" + version);
             try {
-                removeOld();
                 build(next, wanted, unchanged);
+                if (!check.accepts(next)) {
+                    lastNumber++; // the check may have left files that stay
+                    return false;
+                }
                 link(next);
             } catch (IOException failure) {
                 makeRoom(failure);
@@ -212,6 +281,7 @@ public final class MirrorDirectory implements AutoCloseable {
             }
         }
         force(root);
+        return true;
     }
 
     /** If the directory was deleted or replaced, another mirror may have it by now. */
@@ -219,7 +289,8 @@ public final class MirrorDirectory implements AutoCloseable {
         Path file = root.resolve(LOCK);
         if (lockKey != null
                 && Files.exists(file, NOFOLLOW_LINKS)
-                && lockKey.equals(attributes(file).fileKey())) return;
+                && lockKey.equals(attributes(file).fileKey())
+                && locks.get(0).isOpen()) return;
         close();
         create(root);
         take();
@@ -234,21 +305,26 @@ public final class MirrorDirectory implements AutoCloseable {
     }
 
     private static void scan(Path file, Map<Path, PosixFileAttributes> found) throws IOException {
-        PosixFileAttributes attributes = attributes(file);
-        found.put(file, attributes);
-        if (attributes.isDirectory()) for (Path each : list(file)) scan(each, found);
+        try {
+            PosixFileAttributes attributes = attributes(file);
+            found.put(file, attributes);
+            if (attributes.isDirectory()) for (Path each : list(file)) scan(each, found);
+        } catch (AccessDeniedException | NoSuchFileException foreign) {
+            // Another program's files. What is not found is written anew.
+        }
     }
 
     private boolean isUnchanged(Path path, Optional<byte[]> value, Map<Path, PosixFileAttributes> present)
             throws IOException {
         if (current == null) return false;
         Path file = current.resolve(path);
-        PosixFileAttributes old = present.get(file);
-        if (old == null) return false;
-        if (value.isEmpty()) return old.isDirectory() && old.permissions().equals(directoryMode);
-        return old.isRegularFile()
-                && old.permissions().equals(fileMode)
-                && old.size() == value.get().length
+        PosixFileAttributes found = present.get(file);
+        if (found == null) return false;
+        if (value.isEmpty()) return found.isDirectory() && found.permissions().equals(directoryMode);
+        return found.isRegularFile()
+                && found.permissions().equals(fileMode)
+                && found.size() == value.get().length
+                && Files.isReadable(file)
                 && Arrays.equals(Files.readAllBytes(file), value.get());
     }
 
@@ -298,31 +374,31 @@ public final class MirrorDirectory implements AutoCloseable {
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, next.getFileName());
         Files.move(link, root.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
+        if (current != null) old.keep(current);
         previous = current;
         current = next;
         lastNumber++;
     }
 
-    /** On a full disk, the room of the previous generation may be just what the next attempt needs. */
+    /** On a full disk, the room of the old generations may be just what the next attempt needs. */
     private void makeRoom(IOException failure) {
         if (Thread.currentThread().isInterrupted()) return;
         previous = null;
+        old.release();
         try {
             removeOld();
         } catch (IOException too) {
+            lastNumber++; // the unfinished generation may have stayed
             failure.addSuppressed(too);
         }
     }
 
-    /** Removes all generations but the current and the previous one. */
+    /** Removes the generations whose readers have had their time. The current and the previous one stay. */
     public void removeOld() throws IOException {
         checkLock();
-        for (Path each : generations()) if (!each.equals(current) && !each.equals(previous)) delete(each);
-    }
-
-    private static void delete(Path file) throws IOException {
-        if (Files.isDirectory(file, NOFOLLOW_LINKS)) for (Path each : list(file)) delete(each);
-        Files.delete(file);
+        old.delete(generations().stream()
+                .filter(each -> !each.equals(current) && !each.equals(previous))
+                .toList());
     }
 
     private static void createDirectory(Path directory, Set<PosixFilePermission> mode) throws IOException {
@@ -333,12 +409,8 @@ public final class MirrorDirectory implements AutoCloseable {
     private static void force(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, READ)) {
             channel.force(true);
-        }
-    }
-
-    private static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
+        } catch (IOException failure) {
+            if (!Files.isDirectory(file) || !Posix.isSyncUnsupported(failure)) throw failure;
         }
     }
 

@@ -2,6 +2,7 @@ package org.quorate.spi;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,6 +23,14 @@ public interface MirrorSource {
      * majority of the replicas is missing.
      */
     CompletableFuture<?> catchUp();
+
+    /**
+     * Returns the {@linkplain org.quorate.StoreStatus#id id of the store}. Without one, the default, a mirror deletes all
+     * its files only if one watch has seen the mirrored entry and then its deletion.
+     */
+    default CompletableFuture<Optional<UUID>> storeId() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
 
     /** A running watch. */
     interface Watch extends AutoCloseable {

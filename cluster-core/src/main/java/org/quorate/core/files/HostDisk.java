@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.quorate.internal.Posix;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,17 +111,8 @@ public final class HostDisk implements Disk {
         }
     }
 
-    /**
-     * Returns whether a sync has failed with EINVAL, as on some shared folders and network mounts. Java reports only a
-     * translated text, so it is compared with that for {@code /dev/null}, which cannot be synced either.
-     */
     static boolean isUnsupported(IOException failure) {
-        try (FileChannel sample = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ)) {
-            sample.force(true);
-            return false;
-        } catch (IOException unsupported) {
-            return unsupported.getMessage() != null && unsupported.getMessage().equals(failure.getMessage());
-        }
+        return Posix.isSyncUnsupported(failure);
     }
 
     private FileAttribute<?>[] mode(Set<PosixFilePermission> permissions) {

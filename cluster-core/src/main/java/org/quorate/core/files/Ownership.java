@@ -10,12 +10,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.system.FileProblem;
+import org.quorate.internal.Posix;
 
 /**
  * Refuses secrets that other users can read, and directories in which other users can replace files. Files may belong
@@ -27,7 +26,6 @@ import org.quorate.core.system.FileProblem;
  */
 public final class Ownership {
     private static final int ROOT = 0;
-    private static final Pattern EFFECTIVE_USER = Pattern.compile("(?m)^Uid:\\s+\\d+\\s+(\\d+)");
 
     private Ownership() {}
 
@@ -141,7 +139,7 @@ public final class Ownership {
                     String.valueOf(all.get("owner")),
                     String.valueOf(all.get("group")),
                     Files.getPosixFilePermissions(file),
-                    self());
+                    Posix.user());
         } catch (NoSuchFileException gone) {
             return null;
         } catch (IOException refused) {
@@ -150,17 +148,6 @@ public final class Ownership {
                     "cannot read the owner and mode of " + file + " (" + FileProblem.withFile(refused)
                             + "); check the permissions of the directories above it",
                     refused);
-        }
-    }
-
-    /** Returns the effective user of this process; empty if the system does not report it. */
-    private static OptionalInt self() {
-        try {
-            Path status = Path.of("/proc/self/status");
-            Matcher found = EFFECTIVE_USER.matcher(Files.readString(status, StandardCharsets.ISO_8859_1));
-            return found.find() ? OptionalInt.of(Integer.parseUnsignedInt(found.group(1))) : OptionalInt.empty();
-        } catch (IOException elsewhere) {
-            return OptionalInt.empty();
         }
     }
 }

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.ClusterStore;
+import org.quorate.Registration;
+import org.quorate.StoreChange;
 import org.quorate.StoreMirror;
 import org.quorate.testing.TestCluster;
 
@@ -61,6 +63,24 @@ class MirroredStoreTest {
                 assertThat(switches.take().resolve("d/a")).hasContent("restored");
                 store.delete("app").join();
                 assertThat(switches.take()).isEmptyDirectory();
+            }
+        }
+    }
+
+    @Test
+    void aWatchOnANodeWithoutDataWaitsUntilThatKnowsTheStore() throws Exception {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            cluster.node(1).store().put("app/a", "1").join();
+            cluster.kill(3);
+            cluster.partition(1, 2);
+            cluster.restart(3);
+            BlockingQueue<StoreChange> changes = new LinkedBlockingQueue<>();
+            ClusterStore store = cluster.node(3).store();
+            Registration watch = store.watch("app", changes::add);
+            try (watch) {
+                assertThat(store.status().join().version()).isZero();
+                cluster.heal();
+                assertThat(changes.take().snapshot().get("app/a")).isPresent();
             }
         }
     }

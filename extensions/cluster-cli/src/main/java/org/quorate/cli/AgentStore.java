@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,16 @@ final class AgentStore implements MirrorSource {
                         JsonObject unused = client.next(QuorateCommand.TIMEOUT).orElseThrow(client::hungUp);
                     }
                 },
+                AgentStore::startThread);
+    }
+
+    @Override
+    public CompletableFuture<Optional<UUID>> storeId() {
+        return CompletableFuture.supplyAsync(
+                () -> AdminClient.ask(
+                                dataDir.get(), new JsonObject().put("command", "store status"), QuorateCommand.TIMEOUT)
+                        .text("id")
+                        .map(UUID::fromString),
                 AgentStore::startThread);
     }
 

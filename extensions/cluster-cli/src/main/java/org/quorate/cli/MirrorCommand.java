@@ -1,5 +1,7 @@
 package org.quorate.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -8,9 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorate.StoreMirror;
 import org.quorate.agent.json.Printable;
 import picocli.CommandLine.Command;
@@ -35,11 +40,26 @@ final class MirrorCommand extends QuorateCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "DIR", description = "missing, empty, or that of an earlier mirror")
     private Path directory = Path.of("");
 
-    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND", description = "the program and its arguments")
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            parameterConsumer = LockCommand.Rest.class,
+            description = "the program and its arguments")
     private List<String> words = new ArrayList<>();
 
     @Option(names = "--public", description = "let all users read the files")
     private boolean isPublic;
+
+    @Option(
+            names = "--check",
+            paramLabel = "SCRIPT",
+            description =
+                    "run this with sh before each switch, with the new files in $QUORATE_MIRROR; if it fails, the last version stays")
+    private @Nullable String check;
+
+    @Option(names = "--once", description = "end when the files are current and the command has run")
+    private boolean once;
 
     @Option(
             names = "--timeout",
@@ -47,6 +67,9 @@ final class MirrorCommand extends QuorateCommand implements Callable<Integer> {
             converter = TimeArgument.class,
             description = "stop the command after this time, and repeat it later (default: 60s)")
     private Duration timeout = Duration.ofSeconds(60);
+
+    /** For {@code --once}: the first current directory, or the failure of a check. */
+    private final CompletableFuture<Path> outcome = new CompletableFuture<>();
 
     @Override
     public Integer call() {
@@ -63,7 +86,8 @@ final class MirrorCommand extends QuorateCommand implements Callable<Integer> {
                 "mirror-stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         try (mirror) {
-            new CountDownLatch(1).await();
+            if (once) runOnce(mirror, onSignal);
+            else new CountDownLatch(1).await();
         } catch (InterruptedException embedded) {
             Runtime.getRuntime().removeShutdownHook(onSignal);
             Thread.currentThread().interrupt();
@@ -71,12 +95,41 @@ final class MirrorCommand extends QuorateCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** A signal must not look like success here, so it gets the usual exit code. */
+    private void runOnce(StoreMirror mirror, Thread onSignal) throws InterruptedException {
+        Runtime.getRuntime().removeShutdownHook(onSignal);
+        try {
+            CompletableFuture<Void> unused = mirror.whenCurrent().thenAccept(current -> {
+                mirror.close(); // no switch while the command runs
+                outcome.complete(current);
+            });
+            Path current = outcome.get();
+            out().println("Current: " + Printable.line(current.toString()));
+            if (!words.isEmpty()) run(words, current);
+        } catch (ExecutionException | IOException failure) {
+            Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+            throw new CliFailure(String.valueOf(requireNonNull(cause).getMessage()));
+        }
+    }
+
     private StoreMirror start() {
         StoreMirror.Listener listener = new StoreMirror.Listener() {
             @Override
             public void onSwitch(Path current) throws IOException, InterruptedException {
+                if (once) return;
                 out().println("Current: " + Printable.line(current.toString()));
-                if (!words.isEmpty()) runCommand(current);
+                if (!words.isEmpty()) run(words, current);
+            }
+
+            @Override
+            public void check(Path candidate) throws IOException, InterruptedException {
+                try {
+                    if (check != null) run(List.of("sh", "-c", check), candidate);
+                } catch (CliFailure | IOException failure) {
+                    outcome.completeExceptionally(
+                            new CliFailure("the new files have failed their check: " + failure.getMessage()));
+                    throw failure;
+                }
             }
 
             @Override
@@ -93,16 +146,17 @@ final class MirrorCommand extends QuorateCommand implements Callable<Integer> {
         }
     }
 
-    private void runCommand(Path current) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+    private void run(List<String> command, Path current) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("QUORATE_MIRROR", current.toString());
         Process process =
                 builder.redirectInput(Redirect.from(new File("/dev/null"))).start();
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS))
-                throw new CliFailure(words.get(0) + " did not end within " + timeout.toMillis() + " ms; see --timeout");
+                throw new CliFailure(
+                        command.get(0) + " did not end within " + timeout.toMillis() + " ms; see --timeout");
             if (process.exitValue() != 0)
-                throw new CliFailure(words.get(0) + " ended with exit code " + process.exitValue());
+                throw new CliFailure(command.get(0) + " ended with exit code " + process.exitValue());
         } finally {
             if (process.isAlive()) stop(process);
         }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -76,6 +77,9 @@ class MirrorCommandTest {
 
     private void startMirror(String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", "umask 077; exec \"$@\"", "sh"));
+        // otherwise root could delete anything
+        if (System.getProperty("user.name").equals("root"))
+            command.addAll(List.of("setpriv", "--bounding-set", "-dac_override,-dac_read_search,-fowner"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
         command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName()));
@@ -127,6 +131,44 @@ class MirrorCommandTest {
         assertThat(mirror.waitFor()).isZero();
         soon().until(() ->
                 command.stream().allMatch(each -> each.info().command().isEmpty()));
+    }
+
+    @Test
+    void runsOnceWithACheckAndLeavesTheCommandItsOptions() throws Exception {
+        store().put("app/a", "one").join();
+        String check = "grep -q one \"$QUORATE_MIRROR/a\"";
+        startMirror("--once", "--check", check, "echo", "publish", "--public", "--verbose");
+        assertThat(mirror.waitFor()).isZero();
+        assertThat(log).content().contains("publish --public --verbose");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(conf.resolve("current/a"))))
+                .isEqualTo("r--------");
+
+        store().put("app/a", "two").join();
+        startMirror("--once", "--check", check);
+        assertThat(mirror.waitFor()).isEqualTo(1);
+        assertThat(log).content().contains("failed their check");
+        assertThat(conf.resolve("current/a")).hasContent("one");
+
+        store().delete("app").join();
+        startMirror("--once");
+        assertThat(mirror.waitFor()).isZero();
+        assertThat(conf.resolve("current")).isEmptyDirectory();
+    }
+
+    @Test
+    void filesThatItCannotReadOrDeleteDoNotStopIt() throws Exception {
+        store().put("app/a", "0").join();
+        startMirror();
+        awaitPrinted("Current: ");
+        Path cache = Files.createDirectory(conf.resolve("current").toRealPath().resolve("__pycache__"));
+        Files.writeString(cache.resolve("a.pyc"), "cached");
+        Files.setPosixFilePermissions(cache, Set.of());
+        for (String value : List.of("1", "2", "3")) {
+            store().put("app/a", value).join();
+            soon().untilAsserted(() -> assertThat(conf.resolve("current/a")).hasContent(value));
+        }
+        awaitPrinted("goes on, but cannot remove old files", "__pycache__");
+        Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test

@@ -25,8 +25,8 @@ import org.quorate.interop.Await;
  */
 record MirrorTimes(ClusterStore store, BlockingQueue<Switch> switches) {
     private static final int FILES = 100;
-    /** Lets the mirror remove its old directory, and the slowest replica finish, before the next measurement. */
-    private static final Duration REST = Duration.ofMillis(5);
+    /** Lets the slowest replica finish, and keeps the changes below the rate at which the mirror merges them. */
+    private static final Duration REST = Duration.ofMillis(55);
 
     private record Switch(long nanos, Path current) {}
 
