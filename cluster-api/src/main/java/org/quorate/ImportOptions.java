@@ -4,12 +4,14 @@ import org.quorate.internal.StorePath;
 
 /** Options of {@link StoreAdmin#importFrom}. Immutable: each method returns a copy. */
 public final class ImportOptions {
-    private static final ImportOptions DEFAULTS = new ImportOptions("", false);
+    private static final ImportOptions DEFAULTS = new ImportOptions("", false, false);
 
     private final String directory;
     private final boolean skipsInvalid;
+    private final boolean deletesOthers;
 
-    private ImportOptions(String directory, boolean skipsInvalid) {
+    private ImportOptions(String directory, boolean skipsInvalid, boolean deletesOthers) {
+        this.deletesOthers = deletesOthers;
         this.directory = directory;
         this.skipsInvalid = skipsInvalid;
     }
@@ -25,7 +27,7 @@ public final class ImportOptions {
      * @throws IllegalArgumentException if the path is invalid
      */
     public ImportOptions into(String path) {
-        return new ImportOptions(StorePath.any(path), skipsInvalid);
+        return new ImportOptions(StorePath.any(path), skipsInvalid, deletesOthers);
     }
 
     /**
@@ -33,7 +35,20 @@ public final class ImportOptions {
      * A damaged file is still refused.
      */
     public ImportOptions skipInvalid() {
-        return new ImportOptions(directory, true);
+        return new ImportOptions(directory, true, deletesOthers);
+    }
+
+    /**
+     * Returns a copy that also deletes, in the same version, the entries of the {@linkplain #into directory} that are not
+     * imported. Such an import is refused for the root, and for a source without entries.
+     */
+    public ImportOptions deleteOthers() {
+        return new ImportOptions(directory, skipsInvalid, true);
+    }
+
+    /** See {@link #deleteOthers}. */
+    public boolean deletesOthers() {
+        return deletesOthers;
     }
 
     /** See {@link #into}. */

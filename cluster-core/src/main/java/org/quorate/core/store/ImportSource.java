@@ -118,7 +118,10 @@ final class ImportSource {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             if (!path.isEmpty() && !add(path, null)) return;
             String prefix = path.isEmpty() ? "" : path + "/";
+            // Kubernetes keeps the versions of a volume in "..data" and its like, and links the visible files to them
+            boolean isVolume = Files.isSymbolicLink(directory.resolve("..data"));
             for (Path file : files) {
+                if (isVolume && String.valueOf(file.getFileName()).startsWith("..")) continue;
                 byte[] name = name(file);
                 Optional<InvalidEntry> misnamed = InvalidEntry.check(prefix, name);
                 if (misnamed.isPresent())

@@ -22,6 +22,7 @@ import org.quorate.core.store.tree.Draft;
 import org.quorate.core.store.tree.Tree;
 import org.quorate.core.store.tree.TreeCommand;
 import org.quorate.core.store.tree.TreeCommand.Condition;
+import org.quorate.core.store.tree.TreeCommand.CreateDirectory;
 import org.quorate.core.store.tree.TreeCommand.Delete;
 import org.quorate.core.store.tree.TreeCommand.Operation;
 import org.quorate.core.store.tree.TreeCommand.Put;
@@ -97,6 +98,7 @@ final class StoreImport {
         TreeFile.Content content =
                 ImportSource.read(source, dataDir, directory, store.newest().limits());
         if (!content.invalid().isEmpty() && !options.skipsInvalid()) throw refusal(source, content.invalid());
+        if (options.deletesOthers()) checkMayDelete(source, content.tree());
         begin();
         List<Operation> last =
                 store.rules() == Rules.FIRST ? sendAsEntries(content.tree()) : sendPieces(content.tree());
@@ -105,6 +107,15 @@ final class StoreImport {
                 content.tree().entries(),
                 content.invalid().stream().map(InvalidEntry::toString).toList(),
                 List.copyOf(content.warnings()));
+    }
+
+    private void checkMayDelete(Path source, Tree content) {
+        String why;
+        if (options.directory().isEmpty()) why = "it would delete the whole store; name a directory with --to";
+        else if (content.entries() == 0) why = source + " has no entries; check the path, or use 'quorate store rm'";
+        else if (store.rules() == Rules.FIRST) why = "a replica has an earlier release; update all nodes";
+        else return;
+        throw new ClusterException(Code.REFUSED, "the import cannot delete other entries, because " + why);
     }
 
     private void begin() {
@@ -132,7 +143,10 @@ final class StoreImport {
     /** Returns the last step. */
     private List<Operation> sendPieces(Tree content) {
         Draft.write(content, piece -> step(List.of(new Put(draft + "/" + pieces++, piece))));
-        return List.of(new Unpack(draft, content.entries(), options.directory()));
+        Unpack unpack = new Unpack(draft, content.entries(), options.directory());
+        if (!options.deletesOthers()) return List.of(unpack);
+        // only what exists can be deleted
+        return List.of(new CreateDirectory(options.directory()), new Delete(options.directory()), unpack);
     }
 
     /** Returns the last steps. */

@@ -131,6 +131,24 @@ class StoreImportTest {
         return new StoreImport(into, options).run(source, temp);
     }
 
+    @Test
+    void deletesOtherEntriesOnlyOnRequestAndSkipsTheVersionsOfAVolume() throws IOException {
+        Path volume = Files.createDirectory(temp.resolve("volume"));
+        Files.writeString(Files.createDirectory(volume.resolve("..2026_01_02")).resolve("a"), "1");
+        Files.createSymbolicLink(volume.resolve("..data"), Path.of("..2026_01_02"));
+        Files.createSymbolicLink(volume.resolve("a"), Path.of("..data/a"));
+        Replica replica = new Replica().with(Transaction.begin().put("web/old", "0"));
+        run(replica, volume, PLAIN.into("web"));
+        assertThat(replica.paths()).containsExactly("web", "web/a", "web/old");
+
+        run(replica, volume, PLAIN.into("web").deleteOthers());
+        run(replica, volume, PLAIN.into("new").deleteOthers());
+        assertThat(replica.paths()).containsExactly("new", "new/a", "web", "web/a");
+        assertThat(refusal(replica, volume, PLAIN.deleteOthers())).hasMessageContaining("whole store");
+        Path empty = Files.createDirectory(temp.resolve("empty"));
+        assertThat(refusal(replica, empty, PLAIN.into("web").deleteOthers())).hasMessageContaining("no entries");
+    }
+
     private ClusterException refusal(Replica into, Path source, ImportOptions options) {
         return catchThrowableOfType(ClusterException.class, () -> run(into, source, options));
     }

@@ -223,8 +223,11 @@ final class StoreCommand extends TreeCommand {
                             names = "--skip-invalid",
                             description = "leave out what cannot be read or what the store cannot hold, and list it")
                     boolean skipsInvalid,
+            @Option(names = "--delete", description = "also delete what else the directory of --to contains")
+                    boolean deletes,
             @Option(names = "--json", description = JSON) boolean json) {
-        return ask(file("import", file).put("to", to).put("skipInvalid", skipsInvalid), LONG_TIMEOUT, json);
+        JsonObject request = file("import", file).put("to", to).put("skipInvalid", skipsInvalid);
+        return ask(deletes ? request.put("delete", true) : request, LONG_TIMEOUT, json);
     }
 
     private static JsonObject file(String command, Path file) {

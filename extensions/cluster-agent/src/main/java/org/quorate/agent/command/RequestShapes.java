@@ -115,7 +115,10 @@ public final class RequestShapes {
         all.put("store export", PLAIN.required(TEXT, "file"));
         all.put(
                 "store import",
-                PLAIN.required(TEXT, "file").expected(TEXT, "to").optional(FLAG, "skipInvalid"));
+                PLAIN.required(TEXT, "file")
+                        .expected(TEXT, "to")
+                        .optional(FLAG, "skipInvalid")
+                        .optional(FLAG, "delete"));
     }
 
     private static JsonShape step(JsonObject step) {

@@ -178,6 +178,7 @@ final class StoreCommands {
         ImportOptions into =
                 ImportOptions.defaults().into(request.body().text("to").orElse(""));
         ImportOptions options = request.body().isTrue("skipInvalid") ? into.skipInvalid() : into;
+        if (request.body().isTrue("delete")) options = options.deleteOthers();
         request.progress("copying " + file);
         request.answer(store(node).admin().importFrom(file, options), report -> imported(request, report));
     }
