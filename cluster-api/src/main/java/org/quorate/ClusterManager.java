@@ -199,7 +199,8 @@ public interface ClusterManager extends AutoCloseable {
      * member, keeps its locks, and can make new offers. Cancelling the future does not stop the moves.
      *
      * @param timeout zero to one day
-     * @return the names of the movable services that have lost their state, ascending
+     * @return the names of the movable services that have lost their state, ascending. A state counts as kept only if
+     *     the target has reported the start with it in time
      */
     default CompletableFuture<List<String>> drain(Duration timeout) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("drain"));

@@ -67,8 +67,8 @@ public interface MovableTask extends SingletonTask {
      */
     interface Arrival {
         /**
-         * Reads what one call of {@link Departure#copy} or {@link Departure#finish} has written. Not called for a first
-         * copy that has written nothing. An exception fails the attempt.
+         * Reads what one call of {@link Departure#copy} or {@link Departure#finish} has written. Not called for empty
+         * copies before the first byte, so a service that copies nothing gets one call. An exception fails the attempt.
          *
          * @param in buffered, and usable until the method returns; ends with this part, and throws if that is incomplete
          */

@@ -8,7 +8,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.quorate.LeaseHolder;
 import org.quorate.core.store.lease.HandoverInput;
 import org.quorate.core.store.lease.LeaseInput;
 import org.quorate.core.system.OwnThread;
@@ -73,8 +72,8 @@ final class Drain {
         if (leaving.wasHeld()) await(leaving.lease.gone, untilNanos);
     }
 
-    /** Waits until all services run elsewhere or have stopped. Returns those that have lost their state. */
-    List<String> awaitAll(Queries queries, Holders holders) {
+    /** Waits until all services run elsewhere or have stopped. Returns those whose state is not known to be kept. */
+    List<String> awaitAll(Queries queries) {
         for (Leaving each : all) awaitRelease(each, deadlineNanos);
         stopAll();
         long stoppedNanos = System.nanoTime();
@@ -90,25 +89,19 @@ final class Drain {
                 queries.readWhen(table -> moved.stream().noneMatch(table::isUnderWay), left, engine -> true),
                 deadlineNanos);
         return all.stream()
-                .filter(each -> each.instance()
-                        .filter(it -> !isKept(it, holders.of(each.offer.name)))
-                        .isPresent())
+                .filter(each -> each.instance().filter(it -> !isKept(it)).isPresent())
                 .map(each -> each.offer.name)
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private boolean isKept(MovableService.Instance instance, Optional<LeaseHolder> holder) {
+    private boolean isKept(MovableService.Instance instance) {
         MovableService.Attempt last = instance.attempt;
         if (last == null || !last.decided().getNow(false)) return false;
         await(last.started(), deadlineNanos);
-        // without a report, the table has to do
-        return last.started()
-                .getNow(Optional.empty())
-                .orElseGet(() -> holder.filter(
-                                it -> it.node().equals(last.target()) || it.fencingToken() == instance.token)
-                        .isPresent());
+        // only the target's report is evidence: the table also names a holder that has crashed since
+        return last.started().getNow(Optional.empty()).orElse(false);
     }
 
     private static void await(Future<?> end, long untilNanos) {

@@ -55,7 +55,7 @@ final class HandoverWire {
 
     private final DataInputStream in;
     private final DataOutputStream out;
-    private boolean isFirstPart = true;
+    private boolean hasReceived;
 
     HandoverWire(InputStream in, OutputStream out) {
         this.in = new DataInputStream(in);
@@ -115,9 +115,8 @@ final class HandoverWire {
     /** Passes the next part to {@code reader}, and skips what that leaves. Returns whether it was the last one. */
     boolean readPart(Part<InputStream> reader) throws Exception {
         Joined part = new Joined();
-        boolean isSkipped = isFirstPart && !part.hasMore() && !part.isLast;
-        isFirstPart = false;
-        if (!isSkipped) reader.accept(new BufferedInputStream(part, BUFFER_BYTES));
+        hasReceived = hasReceived || part.hasMore() || part.isLast;
+        if (hasReceived) reader.accept(new BufferedInputStream(part, BUFFER_BYTES));
         part.transferTo(OutputStream.nullOutputStream());
         return part.isLast;
     }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.Lease;
 import org.quorate.MovableTask;
-import org.quorate.NodeId;
 import org.quorate.SingletonTask;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
@@ -36,8 +35,6 @@ final class MovableService implements SingletonTask {
 
     /** An attempt to move an instance. */
     interface Attempt {
-        NodeId target();
-
         /** Completes with whether the service was handed over. */
         CompletableFuture<Boolean> decided();
 
@@ -70,6 +67,10 @@ final class MovableService implements SingletonTask {
         volatile @Nullable Attempt attempt;
         volatile boolean isClosed;
         volatile boolean isBroken;
+        volatile boolean isUnhealthy;
+        /** Why its last hand-over has failed. */
+        volatile @Nullable String failure;
+
         volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
         Instance(long token, @Nullable State state) {
@@ -143,6 +144,7 @@ final class MovableService implements SingletonTask {
             next.started.complete(true);
             return () -> {
                 try (running) {
+                    warnOfLoss(next, lease);
                     end(next);
                     boolean unused = OwnThread.await(next.resumed, RESUME_MILLIS);
                 }
@@ -150,6 +152,22 @@ final class MovableService implements SingletonTask {
         } finally {
             if (!next.started.isDone()) end(next);
         }
+    }
+
+    /** Each instance ends here, so no state is given up without a word. */
+    private static void warnOfLoss(Instance ending, Lease lease) {
+        Attempt last = ending.attempt;
+        if (ending.isClosed || (last != null && last.decided().getNow(false))) return;
+        String why;
+        if (ending.isUnhealthy) why = "it is unhealthy";
+        else if (!lease.isValid()) why = "its lease has ended";
+        else if (last != null && !last.decided().isDone())
+            why = "its hand-over has not finished in time; allow more with drainTime or drain";
+        else if (ending.failure != null) why = ending.failure;
+        else
+            why = "no other node has taken it over. Offer it there before this node stops, or call drain, which waits"
+                    + " for that";
+        LOG.warn("service \"{}\" stops, and its state is lost: {}", lease.name(), why);
     }
 
     /** A restart must not run beside the decision about the instance that has failed. */
@@ -187,7 +205,13 @@ final class MovableService implements SingletonTask {
         Instance running = requireNonNull(instance);
         Attempt last = running.attempt;
         if (last != null && last.decided().getNow(true)) return true;
-        return !running.isBroken && task.isHealthy();
+        boolean isHealthy = false;
+        try {
+            isHealthy = !running.isBroken && task.isHealthy();
+            return isHealthy;
+        } finally {
+            running.isUnhealthy = !isHealthy;
+        }
     }
 
     // the source
@@ -196,6 +220,12 @@ final class MovableService implements SingletonTask {
     synchronized void note(Optional<ServiceNote> text) {
         Instance running = instance;
         if (running != null && !running.isClosed) note.accept(text);
+    }
+
+    /** Remembers why a hand-over has failed, in case the state is given up afterwards. */
+    void failed(String why) {
+        Instance running = instance;
+        if (running != null) running.failure = why;
     }
 
     /**

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.MovableTask;
-import org.quorate.NodeId;
 import org.quorate.NodeStream;
 import org.quorate.ServiceStatus.State;
 import org.quorate.core.store.lease.HandoverEffect;
@@ -63,11 +62,6 @@ final class Sending implements MovableService.Attempt {
     }
 
     @Override
-    public NodeId target() {
-        return asked.target();
-    }
-
-    @Override
     public CompletableFuture<Boolean> decided() {
         return decided;
     }
@@ -99,7 +93,9 @@ final class Sending implements MovableService.Attempt {
         if (abort.isFailure()) context.counters().failed.increment();
         end(abort.why());
         if (abort.isFailure()) {
-            note(State.RUNNING, "it stays because the hand-over to " + asked.targetName() + " failed: " + abort.why());
+            String failure = "the hand-over to " + asked.targetName() + " failed: " + abort.why();
+            service.failed(failure);
+            note(State.RUNNING, "it stays because " + failure);
             context.shareNotes().run();
         } else {
             service.note(Optional.empty());
@@ -242,8 +238,8 @@ final class Sending implements MovableService.Attempt {
                     lost.getMessage());
             return;
         } catch (IOException broken) {
-            LOG.info(
-                    "service \"{}\" was handed over to {}, which has not reported its start: {}",
+            LOG.warn(
+                    "service \"{}\" was handed over to {}, which has not reported its start, so its state may be lost: {}",
                     asked.service(),
                     asked.targetName(),
                     broken.getMessage());

@@ -81,7 +81,7 @@ final class Singletons {
     CompletableFuture<List<String>> drain(Duration timeout) {
         return workers.request(() -> {
             Drain drain = new Drain(List.copyOf(offers), timeout, true, leases::submit);
-            return CompletableFuture.supplyAsync(() -> drain.awaitAll(control.queries(), holders), workers);
+            return CompletableFuture.supplyAsync(() -> drain.awaitAll(control.queries()), workers);
         });
     }
 

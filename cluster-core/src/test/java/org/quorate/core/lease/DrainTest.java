@@ -73,6 +73,34 @@ class DrainTest {
     }
 
     @Test
+    void aStateThatIsGivenUpIsLogged() {
+        try (TestCluster cluster = patient(1);
+                MovingLab lab = new MovingLab(cluster, PATIENT);
+                CapturedLog log = new CapturedLog()) {
+            cluster.node(1).close();
+            assertThat(log.text())
+                    .containsPattern("WARN.*" + lab.name + "\" stops, and its state is lost: no other node");
+        }
+    }
+
+    @Test
+    void aStateIsNotKeptIfItsTargetCrashesAfterTheDecision() throws Exception {
+        try (TestCluster cluster = patient(3);
+                MovingLab lab = new MovingLab(cluster, PATIENT)) {
+            lab.offers.get(2).close();
+            lab.offers.get(2).whenClosed().get();
+            CompletableFuture<List<String>> lost = new CompletableFuture<>();
+            CountDownLatch start = lab.hold(2, "continue", () -> {
+                var unused = cluster.node(1).drain(Duration.ofSeconds(5)).thenAccept(lost::complete);
+            });
+            cluster.partition(2);
+            assertThat(within(lost)).containsExactly(lab.name);
+            start.countDown();
+            cluster.heal();
+        }
+    }
+
+    @Test
     void aServiceThatClosesItsNodeDoesNotWaitForItself() throws Exception {
         try (TestCluster cluster = patient(1);
                 MovingLab lab = new MovingLab(cluster, PATIENT)) {

@@ -56,6 +56,12 @@ class HandoverWireTest {
     }
 
     @Test
+    void aServiceThatCopiesNothingReceivesOnceHoweverManyRoundsItTook() throws Exception {
+        String source = SOURCE.substring(0, 40) + "00000000".repeat(3) + "0000000109" + "ffffffff";
+        assertThat(readAll(reading(HEX.parseHex(source)), new ArrayList<>())).containsExactly("09");
+    }
+
+    @Test
     void aStateThatIsCutNeverLooksComplete() {
         byte[] whole = HEX.parseHex(SOURCE);
         for (int length = 0; length < whole.length; length++) {
