@@ -12,6 +12,9 @@ public interface StreamHandler {
      * Serves one stream. When this method returns, the node ends the output normally and closes the stream. When the
      * node stops, it interrupts the thread.
      *
+     * <p>If this method closes the output itself, the peer sees the end only when the method returns or reads, or after
+     * a second. So an exception that leaves a try-with-resources block still reaches the peer.
+     *
      * @throws Exception to abort the stream; the peer gets an {@link java.io.IOException} with its message
      */
     void handle(NodeStream stream) throws Exception;

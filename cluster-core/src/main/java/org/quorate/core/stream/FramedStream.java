@@ -30,6 +30,9 @@ final class FramedStream implements NodeStream {
     /** How long the reason of an abort may wait behind data that the peer does not read. */
     static final long ABORT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** How long the end of a handler's output waits for the handler to return or to fail. */
+    static final long WITHHELD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int READ_AHEAD_BYTES = 16 * 1024;
     private static final int SMALL_WRITES_BYTES = 32 * 1024;
 
@@ -55,10 +58,16 @@ final class FramedStream implements NodeStream {
     private final AtomicBoolean isReported = new AtomicBoolean();
     private volatile boolean hasHeard;
     private volatile boolean hasSent;
+    private volatile boolean isUsed;
+
+    private volatile boolean mayWithholdEnd;
+    private volatile boolean isEndWithheld; // changed under this
+    private boolean isCloseWithheld; // guarded by this
 
     // confined to the keeper
     private long silentNanos;
     private long idleNanos;
+    private long withheldNanos;
     private long closingNanos;
     private boolean isLastFrameQueued;
 
@@ -79,11 +88,13 @@ final class FramedStream implements NodeStream {
 
     @Override
     public InputStream input() {
+        isUsed = true;
         return input;
     }
 
     @Override
     public OutputStream output() {
+        isUsed = true;
         return output;
     }
 
@@ -94,8 +105,48 @@ final class FramedStream implements NodeStream {
 
     @Override
     public void close() {
+        synchronized (this) {
+            if (isEndWithheld) {
+                isCloseWithheld = true;
+                input.close();
+                return;
+            }
+        }
         if (output.hasEnded) end(new Ending("is closed", new ByteBuffer[] {Frames.header(Frames.CLOSED, 0)}, false));
         else end(new Ending("is closed", Frames.abort("it closed the stream without closing its output"), true));
+    }
+
+    /**
+     * A try-with-resources block also closes the output when it fails. So the peer learns of that only at {@link
+     * #releaseEnd}, at the next read, or after {@link #WITHHELD_NANOS}, and an abort can come first.
+     */
+    void withholdEnd() {
+        mayWithholdEnd = true;
+    }
+
+    /** Sends an end that was withheld, and withholds none from now on. Does not block. */
+    void releaseEnd() {
+        mayWithholdEnd = false;
+        boolean mustClose;
+        synchronized (this) {
+            if (!isEndWithheld) return;
+            try {
+                if (ending.get() == null) {
+                    tls.queue(Frames.header(Frames.END, 0));
+                    tls.flush();
+                }
+            } catch (IOException ignored) {
+                // the input reports it, after the data that has arrived
+            }
+            isEndWithheld = false;
+            mustClose = isCloseWithheld;
+        }
+        if (mustClose) close();
+    }
+
+    /** Whether the application has asked for the input or the output. */
+    boolean isUsed() {
+        return isUsed;
     }
 
     /** Ends the stream without telling the peer. */
@@ -180,6 +231,8 @@ final class FramedStream implements NodeStream {
         if (ended == null) {
             input.readAhead();
             keepAlive(elapsedNanos);
+            if (isEndWithheld) withheldNanos += elapsedNanos;
+            if (withheldNanos >= WITHHELD_NANOS) releaseEnd();
         } else if (!linger(ended, elapsedNanos, scratch)) return false;
         silentNanos = hasHeard ? 0 : silentNanos + elapsedNanos;
         if (silentNanos == 0) hasHeard = false;
@@ -235,6 +288,7 @@ final class FramedStream implements NodeStream {
         private final ByteBuffer ahead = ByteBuffer.allocate(READ_AHEAD_BYTES).flip(); // guarded by lock
 
         private volatile boolean isClosed;
+        private volatile boolean isReading;
 
         @Override
         public int read() throws IOException {
@@ -246,7 +300,9 @@ final class FramedStream implements NodeStream {
         public int read(byte[] bytes, int offset, int length) throws IOException {
             ByteBuffer target = ByteBuffer.wrap(bytes, offset, length);
             lock(lock);
+            isReading = true;
             try {
+                if (isEndWithheld && !isClosed) releaseEnd();
                 while (true) {
                     checkOpen();
                     if (isClosed) throw new IOException("the input of " + description + " is closed");
@@ -264,6 +320,7 @@ final class FramedStream implements NodeStream {
                     await(SelectionKey.OP_READ);
                 }
             } finally {
+                isReading = false;
                 lock.unlock();
             }
         }
@@ -364,7 +421,13 @@ final class FramedStream implements NodeStream {
             lock(lock);
             boolean wasFlushed = small.position() == 0 && failure == null;
             try {
-                if (!hasEnded) send(ByteBuffer.allocate(0), true);
+                if (hasEnded) return;
+                boolean withholds = mayWithholdEnd && !input.isReading;
+                send(ByteBuffer.allocate(0), !withholds);
+                synchronized (FramedStream.this) {
+                    hasEnded = true;
+                    isEndWithheld = withholds;
+                }
             } catch (IOException failed) {
                 // a peer that has all it wanted need not wait for the end
                 Loss lost = loss;
@@ -404,7 +467,6 @@ final class FramedStream implements NodeStream {
                     check();
                     await(SelectionKey.OP_WRITE);
                 }
-                hasEnded = isLast;
                 counters.sentBytes.add(count);
             } catch (IOException failed) {
                 failure = failed;

@@ -137,6 +137,10 @@ public final class StreamService implements NodeService {
         threads.stop(STOP_MILLIS);
     }
 
+    private OpeningStream newOpening(boolean isInternal) {
+        return new OpeningStream(isInternal ? () -> false : runtime::inCallback, threads.named("stream-open"));
+    }
+
     private boolean isMember() {
         return runtime.state() == NodeState.MEMBER;
     }
@@ -229,8 +233,7 @@ public final class StreamService implements NodeService {
         private CompletableFuture<NodeStream> open(String node, Predicate<Member> wanted, String name) {
             check(name);
             isUsed = true;
-            CompletableFuture<NodeStream> opened = new CompletableFuture<>();
-            CompletableFuture<NodeStream> result = isInternal ? opened : callbacks.future(opened);
+            OpeningStream opening = newOpening(isInternal);
             Slot slot = null;
             try {
                 checkRunning();
@@ -243,23 +246,20 @@ public final class StreamService implements NodeService {
                 threads.named("stream-open").execute(() -> {
                     try {
                         FramedStream stream = connect(peer, name, taken);
-                        result.whenComplete((given, failure) -> {
-                            if (!stream.equals(given)) stream.abort("the caller has stopped waiting for it");
-                        });
-                        complete(() -> opened.complete(stream));
+                        complete(() -> opening.deliver(stream));
                     } catch (InterruptedException | RuntimeException | Error failure) {
                         taken.free();
                         counters.failed.increment();
                         ClusterException why = explained(name, failure);
-                        complete(() -> opened.completeExceptionally(why));
+                        complete(() -> opening.handover.fail(why));
                     }
                 });
             } catch (ClusterException | OutOfMemoryError failure) {
                 if (slot != null) slot.free();
                 counters.failed.increment();
-                opened.completeExceptionally(explained(name, failure));
+                opening.handover.fail(explained(name, failure));
             }
-            return result;
+            return opening.handover.future();
         }
 
         private void complete(Runnable completion) {
@@ -471,7 +471,9 @@ public final class StreamService implements NodeService {
         try {
             StreamHandler handler = handlers.get(name);
             if (handler == null) throw new IOException(notServed(name).getMessage());
+            stream.withholdEnd();
             handler.handle(stream);
+            stream.releaseEnd();
             stream.output().close();
         } catch (Throwable thrown) {
             if (stream.isIntact()) LOG.warn("{}: the handler of {} failed", label, stream, thrown);

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,6 +85,50 @@ class StreamsTest {
             stream.output().close();
             assertThat(back.get()).isEqualTo(data);
         }
+    }
+
+    @Test
+    void aHandlerThatFailsInATryWithResourcesBlockDoesNotLookComplete() {
+        try (NodeStream stream = open(other -> {
+            try (other;
+                    OutputStream out = new GZIPOutputStream(other.output())) {
+                out.write(new byte[100_000]);
+                throw new IOException("the second half cannot be read");
+            }
+        })) {
+            assertThatThrownBy(stream.input()::readAllBytes).hasMessageContaining("the second half");
+        }
+    }
+
+    @Test
+    void aHandlerThatClosesItsOutputCanGoOnReadingOrWaiting() throws Exception {
+        CountDownLatch hasEnded = new CountDownLatch(1);
+        CompletableFuture<Integer> reply = new CompletableFuture<>();
+        for (StreamHandler rest :
+                List.<StreamHandler>of(other -> reply.complete(other.input().read()), other -> hasEnded.await()))
+            try (NodeStream stream = open(other -> {
+                other.output().write(7);
+                other.output().close();
+                rest.handle(other);
+            })) {
+                assertThat(stream.input().readAllBytes()).containsExactly(7);
+                stream.output().write(8);
+                stream.output().close();
+                assertThat(reply.get()).isEqualTo(8);
+            }
+        hasEnded.countDown();
+    }
+
+    @Test
+    void aStreamThatNobodyCollectsIsClosed() throws Exception {
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        served.add(cluster.node(1).streams().serve("abandoned", other -> {
+            failure.complete(catchThrowable(other.input()::read));
+        }));
+        CompletableFuture<NodeStream> opening = cluster.node(2).streams().open("node-1", "abandoned");
+        assertThatThrownBy(() -> opening.get(0, TimeUnit.NANOSECONDS)).isInstanceOf(TimeoutException.class);
+        assertThat(failure.get()).hasMessageContaining("stopped waiting");
+        assertThatThrownBy(opening::join).hasMessageContaining("did not collect it");
     }
 
     @Test
