@@ -135,6 +135,13 @@
       <version>${xz.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Boot does not manage it, but Spring Cloud brings one -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <version>1.77</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.javassist</groupId>
       <artifactId>javassist</artifactId>

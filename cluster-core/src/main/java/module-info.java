@@ -5,7 +5,6 @@ module org.quorate.core {
     requires static org.jspecify;
     requires org.slf4j;
     requires com.fasterxml.jackson.core;
-    requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires org.xerial.sqlitejdbc;
 

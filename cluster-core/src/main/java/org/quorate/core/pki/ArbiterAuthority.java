@@ -19,8 +19,6 @@ import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.cert.CertIOException;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
@@ -98,17 +96,17 @@ public final class ArbiterAuthority {
     private X509Certificate issue(PublicKey key, String name, KeyPurposeId purpose) {
         X509Certificate root = certificate();
         try {
-            X509v3CertificateBuilder builder = CertificateAuthority.builder(
+            CertificateDraft draft = new CertificateDraft(
                     X500Name.getInstance(root.getSubjectX500Principal().getEncoded()),
                     new X500Name("CN=" + name),
                     key,
                     root.getNotBefore().toInstant(),
                     root.getNotAfter().toInstant(),
                     random);
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
-            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
-            return CertificateAuthority.signed(builder, authority.key());
-        } catch (CertIOException | GeneralSecurityException impossible) {
+            draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+            draft.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+            return draft.signWith(authority.key());
+        } catch (IOException | GeneralSecurityException impossible) {
             throw new IllegalStateException("failed to build a certificate", impossible);
         }
     }

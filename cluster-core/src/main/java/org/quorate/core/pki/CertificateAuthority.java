@@ -1,5 +1,6 @@
 package org.quorate.core.pki;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -11,13 +12,12 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Date;
 import java.util.Optional;
 import java.util.UUID;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -25,13 +25,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.CertIOException;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
@@ -48,9 +42,7 @@ public final class CertificateAuthority {
     static final Duration CA_LIFE = Duration.ofDays(3650);
     static final Duration NODE_LIFE = Duration.ofDays(730);
 
-    private static final Duration BEGINS_AGO = Duration.ofDays(1);
     private static final Duration BEFORE_CA_ENDS = Duration.ofDays(2);
-    private static final int SERIAL_BITS = 127;
 
     private final X509Certificate certificate;
     private final PrivateKey key;
@@ -69,16 +61,16 @@ public final class CertificateAuthority {
 
     static CertificateAuthority create(X500Name name, Instant now, Duration life, SecureRandom random) {
         KeyPair pair = newKey(random);
-        X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), now, now.plus(life), random);
+        CertificateDraft draft = new CertificateDraft(name, name, pair.getPublic(), now, now.plus(life), random);
         try {
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
-            builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-            builder.addExtension(
+            draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+            draft.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+            draft.addExtension(
                     Extension.subjectKeyIdentifier,
                     false,
-                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-            return new CertificateAuthority(signed(builder, pair.getPrivate()), pair.getPrivate(), random);
-        } catch (CertIOException | GeneralSecurityException impossible) {
+                    new SubjectKeyIdentifier(CertificateDraft.idOf(pair.getPublic())));
+            return new CertificateAuthority(draft.signWith(pair.getPrivate()), pair.getPrivate(), random);
+        } catch (IOException | GeneralSecurityException impossible) {
             throw new IllegalStateException("failed to build a certificate", impossible);
         }
     }
@@ -88,9 +80,10 @@ public final class CertificateAuthority {
         X500Name name = name("Quorate", "Quorate replica", "replica");
         try {
             return new Identity(
-                    signed(builder(name, name, pair.getPublic(), now, now.plus(NODE_LIFE), random), pair.getPrivate()),
+                    new CertificateDraft(name, name, pair.getPublic(), now, now.plus(NODE_LIFE), random)
+                            .signWith(pair.getPrivate()),
                     pair.getPrivate());
-        } catch (GeneralSecurityException impossible) {
+        } catch (IOException | GeneralSecurityException impossible) {
             throw new IllegalStateException("failed to build a certificate", impossible);
         }
     }
@@ -123,6 +116,7 @@ public final class CertificateAuthority {
         Instant end = certificate.getNotAfter().toInstant();
         if (!end.isBefore(now.plus(Identity.LAST_DAYS))) return Optional.empty();
         return Optional.of("the certificate of the cluster's authority expires on " + end
+                + (end.isBefore(now) ? " (that has passed; perhaps the clocks were wrong when it was made)" : "")
                 + ", so it signs no more certificates; run prepare or 'quorate updatecerts' on the member, which creates a new"
                 + " authority or lists the steps");
     }
@@ -140,28 +134,28 @@ public final class CertificateAuthority {
         Instant last = now.plus(NODE_LIFE);
         if (last.isAfter(end.minus(BEFORE_CA_ENDS))) last = end.minus(BEFORE_CA_ENDS);
         try {
-            JcaX509ExtensionUtils utils = new JcaX509ExtensionUtils();
             X500Name issuer =
                     X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-            X509v3CertificateBuilder builder =
-                    builder(issuer, name(CommonName.of(issuer), "Quorate node", nodeName), nodeKey, now, last, random);
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
-            builder.addExtension(
+            CertificateDraft draft = new CertificateDraft(
+                    issuer, name(CommonName.of(issuer), "Quorate node", nodeName), nodeKey, now, last, random);
+            draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+            draft.addExtension(
                     Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyAgreement));
-            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
+            draft.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
                 KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
             }));
-            builder.addExtension(Extension.subjectKeyIdentifier, false, utils.createSubjectKeyIdentifier(nodeKey));
-            builder.addExtension(
+            draft.addExtension(
+                    Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(CertificateDraft.idOf(nodeKey)));
+            draft.addExtension(
                     Extension.authorityKeyIdentifier,
                     false,
-                    utils.createAuthorityKeyIdentifier(certificate.getPublicKey()));
-            builder.addExtension(
+                    new AuthorityKeyIdentifier(CertificateDraft.idOf(certificate.getPublicKey())));
+            draft.addExtension(
                     Extension.subjectAlternativeName,
                     false,
                     new GeneralNames(new GeneralName(GeneralName.dNSName, nodeName)));
-            return signed(builder, key);
-        } catch (CertIOException | GeneralSecurityException impossible) {
+            return draft.signWith(key);
+        } catch (IOException | GeneralSecurityException impossible) {
             throw new IllegalStateException("failed to build a certificate", impossible);
         }
     }
@@ -172,23 +166,6 @@ public final class CertificateAuthority {
                 .addRDN(BCStyle.OU, unit)
                 .addRDN(BCStyle.CN, common)
                 .build();
-    }
-
-    static X509v3CertificateBuilder builder(
-            X500Name issuer, X500Name subject, PublicKey key, Instant now, Instant last, SecureRandom random) {
-        Instant second = now.truncatedTo(ChronoUnit.SECONDS);
-        BigInteger serial = new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
-        return new JcaX509v3CertificateBuilder(
-                issuer, serial, Date.from(second.minus(BEGINS_AGO)), Date.from(last), subject, key);
-    }
-
-    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key) throws GeneralSecurityException {
-        try {
-            return new JcaX509CertificateConverter()
-                    .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
-        } catch (OperatorCreationException missing) {
-            throw new GeneralSecurityException("no SHA256withECDSA", missing);
-        }
     }
 
     /** Uses {@code random} as the only source of randomness. */

@@ -3,27 +3,13 @@ package org.quorate.core.pki;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
 import java.security.PrivateKey;
-import java.security.Provider;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
-import org.bouncycastle.asn1.cms.CMSObjectIdentifiers;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
-import org.bouncycastle.cms.CMSAlgorithm;
-import org.bouncycastle.cms.CMSAuthEnvelopedData;
-import org.bouncycastle.cms.CMSAuthEnvelopedDataGenerator;
-import org.bouncycastle.cms.CMSException;
-import org.bouncycastle.cms.CMSProcessableByteArray;
-import org.bouncycastle.cms.KeyAgreeRecipientId;
-import org.bouncycastle.cms.RecipientInformation;
-import org.bouncycastle.cms.RecipientInformationStore;
-import org.bouncycastle.cms.jcajce.JceCMSContentEncryptorBuilder;
-import org.bouncycastle.cms.jcajce.JceKeyAgreeEnvelopedRecipient;
-import org.bouncycastle.cms.jcajce.JceKeyAgreeRecipientInfoGenerator;
-import org.bouncycastle.jce.provider.BouncyCastleProvider;
-import org.bouncycastle.operator.OutputAEADEncryptor;
+import java.util.List;
+import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
@@ -33,9 +19,6 @@ import org.quorate.ClusterException.Code;
  * certificate by a key agreement with an ephemeral P-256 key (ECDH with SHA-256, AES-256 wrap). Thread-safe.
  */
 public final class KeyEnvelope {
-    /** Used directly and not registered with the JDK. */
-    private static final Provider BOUNCY_CASTLE = new BouncyCastleProvider();
-
     private KeyEnvelope() {}
 
     /**
@@ -48,26 +31,10 @@ public final class KeyEnvelope {
     public static byte[] seal(byte[] secret, Collection<String> certificates, SecureRandom random) {
         if (certificates.isEmpty()) throw new IllegalArgumentException("no certificates to seal the secret for");
         try {
-            KeyPair ephemeral = CertificateAuthority.newKey(random);
-            JceKeyAgreeRecipientInfoGenerator recipients = new JceKeyAgreeRecipientInfoGenerator(
-                            CMSAlgorithm.ECDH_SHA256KDF,
-                            ephemeral.getPrivate(),
-                            ephemeral.getPublic(),
-                            CMSAlgorithm.AES256_WRAP)
-                    .setProvider(BOUNCY_CASTLE)
-                    .setSecureRandom(random);
-            for (String pem : certificates) recipients.addRecipient(certificate(pem));
-            CMSAuthEnvelopedDataGenerator generator = new CMSAuthEnvelopedDataGenerator();
-            generator.addRecipientInfoGenerator(recipients);
-            OutputAEADEncryptor encryptor =
-                    (OutputAEADEncryptor) new JceCMSContentEncryptorBuilder(CMSAlgorithm.AES256_GCM)
-                            .setProvider(BOUNCY_CASTLE)
-                            .setSecureRandom(random)
-                            .build();
-            return generator
-                    .generate(new CMSProcessableByteArray(CMSObjectIdentifiers.data, secret), encryptor)
-                    .getEncoded();
-        } catch (CMSException | IOException | GeneralSecurityException wrong) {
+            List<X509Certificate> recipients = new ArrayList<>();
+            for (String pem : certificates) recipients.add(certificate(pem));
+            return AuthEnvelope.seal(secret, recipients, random);
+        } catch (IOException | GeneralSecurityException wrong) {
             throw new ClusterException(
                     Code.KEY_UNUSABLE,
                     "cannot seal the key for a certificate (" + wrong
@@ -86,30 +53,15 @@ public final class KeyEnvelope {
     }
 
     static byte[] open(byte[] envelope, X509Certificate own, PrivateKey key) {
+        Optional<byte[]> secret;
         try {
-            JcaX509CertificateHolder holder = new JcaX509CertificateHolder(own);
-            KeyAgreeRecipientId self = new KeyAgreeRecipientId(holder.getIssuer(), holder.getSerialNumber());
-            RecipientInformationStore recipients = new CMSAuthEnvelopedData(envelope).getRecipientInfos();
-            RecipientInformation mine = recipients.get(self);
-            if (mine != null) return content(mine, key);
-            // The sender may have used this node's former certificate, so try all recipients.
-            for (RecipientInformation each : recipients) {
-                try {
-                    return content(each, key);
-                } catch (CMSException forAnother) {
-                    // sealed for another node
-                }
-            }
-            throw new ClusterException(Code.KEY_UNUSABLE, "the key was not sealed for this node");
-        } catch (CMSException | GeneralSecurityException | RuntimeException wrong) {
-            if (wrong instanceof ClusterException clear) throw clear;
+            secret = AuthEnvelope.open(envelope, key);
+        } catch (IOException | GeneralSecurityException | RuntimeException wrong) {
             // the cause could reveal parts of the content
             throw new ClusterException(Code.KEY_UNUSABLE, "the sealed key is damaged or was not sealed for this node");
         }
-    }
-
-    private static byte[] content(RecipientInformation recipient, PrivateKey key) throws CMSException {
-        return recipient.getContent(new JceKeyAgreeEnvelopedRecipient(key).setProvider(BOUNCY_CASTLE));
+        return secret.orElseThrow(() ->
+                new ClusterException(Code.KEY_UNUSABLE, "the key was not sealed for this node, " + CommonName.of(own)));
     }
 
     /** Returns the fingerprint of the public key of a certificate in PEM. */

@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.Provider;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -20,6 +21,16 @@ import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.cms.CMSAlgorithm;
+import org.bouncycastle.cms.CMSAuthEnvelopedData;
+import org.bouncycastle.cms.CMSAuthEnvelopedDataGenerator;
+import org.bouncycastle.cms.CMSProcessableByteArray;
+import org.bouncycastle.cms.jcajce.JceCMSContentEncryptorBuilder;
+import org.bouncycastle.cms.jcajce.JceKeyAgreeEnvelopedRecipient;
+import org.bouncycastle.cms.jcajce.JceKeyAgreeRecipientId;
+import org.bouncycastle.cms.jcajce.JceKeyAgreeRecipientInfoGenerator;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.operator.OutputAEADEncryptor;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +113,46 @@ class KeyEnvelopeTest {
         assertThat(KeyEnvelope.open(
                         envelope, NodeDirectory.at(temp.resolve("apple")).identity()))
                 .isEqualTo(secret);
+    }
+
+    /** Earlier releases seal and open with that library. */
+    @Test
+    void envelopesAreThoseOfBouncyCastlesCms() throws Exception {
+        Provider provider = new BouncyCastleProvider();
+        Identity own = NodeDirectory.at(temp.resolve("pear")).identity();
+        KeyPair ephemeral = CertificateAuthority.newKey(random);
+        CMSAuthEnvelopedDataGenerator generator = new CMSAuthEnvelopedDataGenerator();
+        generator.addRecipientInfoGenerator(new JceKeyAgreeRecipientInfoGenerator(
+                        CMSAlgorithm.ECDH_SHA256KDF,
+                        ephemeral.getPrivate(),
+                        ephemeral.getPublic(),
+                        CMSAlgorithm.AES256_WRAP)
+                .setProvider(provider)
+                .addRecipient(NodeDirectory.at(temp.resolve("apple")).identity().certificate())
+                .addRecipient(own.certificate()));
+        byte[] theirs = generator
+                .generate(new CMSProcessableByteArray(secret), (OutputAEADEncryptor)
+                        new JceCMSContentEncryptorBuilder(CMSAlgorithm.AES256_GCM)
+                                .setProvider(provider)
+                                .build())
+                .getEncoded();
+        assertThat(KeyEnvelope.open(theirs, own)).isEqualTo(secret);
+
+        byte[] ours = KeyEnvelope.seal(secret, List.of(apple, pear), random);
+        assertThat(new CMSAuthEnvelopedData(ours)
+                        .getRecipientInfos()
+                        .get(new JceKeyAgreeRecipientId(own.certificate()))
+                        .getContent(new JceKeyAgreeEnvelopedRecipient(own.key()).setProvider(provider)))
+                .isEqualTo(secret);
+    }
+
+    @Test
+    void aBrokenLibraryIsNamedWithItsJar() {
+        assertThat(LibraryProblem.of(new NoClassDefFoundError("org/bouncycastle/asn1/DERSet"))
+                        .orElseThrow())
+                .hasMessageContainingAll("bcprov-jdk18on-", "DERSet", "Keep exactly one");
+        assertThat(LibraryProblem.of(new NoClassDefFoundError("org/other/Thing")))
+                .isEmpty();
     }
 
     @Test

@@ -19,9 +19,7 @@ final class NamedModules {
             "netty-",
             "slf4j-",
             "jackson-core",
-            "bcpkix-",
             "bcprov-",
-            "bcutil-",
             "sqlite-jdbc",
             "jspecify");
 
