@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.internal.Durations;
 import org.quorate.internal.SharedSecret;
@@ -255,20 +256,33 @@ public final class Formation {
     }
 
     /**
-     * Returns a copy of the secret, which the caller should wipe. Reads the file, if there is one.
+     * Returns a copy of the secret, which the caller should wipe. Reads the file, if there is one. Blanks and
+     * quotes around it, invisible characters and the kind of its line ends make no difference.
      *
-     * @param warnings receives a message if all users can read the file
+     * @param warnings receives a message if all users can read the file, or if the secret has such characters
      * @throws ClusterException with {@link ClusterException.Code#KEY_UNUSABLE} if the file has no valid secret
      * @throws IllegalStateException if no secret is set
      */
     public char[] readSecret(Consumer<String> warnings) {
         if (secret == null) throw new IllegalStateException("no secret is set; call secretFile or secret");
-        return secret.read(warnings);
+        return secret.readCleaned(warnings);
     }
 
     /** Returns the secret of {@link #alsoAccept}, like {@link #readSecret}; empty if none is set. */
     public Optional<char[]> readAlsoAccepted(Consumer<String> warnings) {
-        return Optional.ofNullable(alsoAccepted).map(second -> second.read(warnings));
+        return Optional.ofNullable(alsoAccepted).map(second -> second.readCleaned(warnings));
+    }
+
+    /**
+     * Returns the secret and then that of {@link #alsoAccept}, if it is set, as earlier releases read them: only trimmed.
+     * Otherwise like {@link #readSecret}.
+     */
+    public List<char[]> readSecretsAsSaved() {
+        if (secret == null) throw new IllegalStateException("no secret is set; call secretFile or secret");
+        return Stream.of(secret, alsoAccepted)
+                .filter(Objects::nonNull)
+                .map(each -> each.read(warning -> {}))
+                .toList();
     }
 
     /** Whether {@link #disposable} is set. */

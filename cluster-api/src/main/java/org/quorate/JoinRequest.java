@@ -80,7 +80,7 @@ public final class JoinRequest {
 
     /** Accepts only a member whose certificate has this SHA-256 fingerprint. {@link JoinInfo} contains it. */
     public JoinRequest fingerprint(String sha256) {
-        return with(copy -> copy.fingerprint = sha256);
+        return with(copy -> copy.fingerprint = SavedText.fingerprint(sha256));
     }
 
     /** Asks {@code isRight} whether the member's fingerprint is right, if none is set. */

@@ -1,11 +1,14 @@
 package org.quorate;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -155,6 +158,29 @@ class FormationTest {
                 .withMessageContaining("openssl rand")
                 .withMessageNotContaining(weak.substring(0, 8));
         assertUnusable(Files.writeString(dir.resolve("weak"), weak), "openssl rand");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "~%s\r\n%s~|CARRIAGE RETURN",
+                "~%s\r%s~|CARRIAGE RETURN",
+                "~\"%s\n%s\" ~|QUOTATION MARK",
+                "~%s\u200B\n%s~|U+200B ZERO WIDTH SPACE",
+                "~%s\n%s\u00A0~|NO-BREAK SPACE"
+            })
+    void aSecretIsTheSameHoweverItWasSaved(String saved, String character) throws IOException {
+        String text = saved.formatted(SECRET, SECRET);
+        for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16)) {
+            warnings.clear();
+            Formation formation = ORDERS.secretFile(Files.writeString(dir.resolve("secret"), text, charset));
+            assertThat(formation.readSecret(warnings::add)).isEqualTo((SECRET + "\n" + SECRET).toCharArray());
+            assertThat(String.join("\n", warnings)).contains(character).doesNotContain(SECRET);
+            assertThat(formation.readSecretsAsSaved())
+                    .containsExactly(text.strip().toCharArray());
+        }
     }
 
     @Test

@@ -1,8 +1,5 @@
 package org.quorate.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -15,10 +12,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.SavedText;
 
 /** The secret of identical replicas, in memory or in a file. No message contains a part of it. */
 @FunctionalInterface
@@ -26,8 +27,45 @@ public interface SharedSecret {
     int MIN_CHARS = 32;
     int MAX_CHARS = 1024;
 
-    /** Returns a copy of the secret. */
+    /** Returns a copy of the secret, only trimmed. That is how the release at commit b3253a5d uses it. */
     char[] read(Consumer<String> warnings);
+
+    /** Returns a copy of the secret that is the same however it was saved, and warns of what was left out. */
+    default char[] readCleaned(Consumer<String> warnings) {
+        char[] saved = read(warnings);
+        CharBuffer clean = CharBuffer.allocate(saved.length);
+        Set<String> dropped = new LinkedHashSet<>();
+        int start = 0;
+        int end = saved.length;
+        while (start < end && isPacking(saved[start])) dropped.add(nameOf(saved[start++]));
+        while (start < end && isPacking(saved[end - 1])) dropped.add(nameOf(saved[--end]));
+        for (int at = start; at < end; at++) {
+            char each = saved[at];
+            if (each != '\r' && Character.getType(each) != Character.FORMAT) clean.put(each);
+            else dropped.add(nameOf(each));
+            if (each == '\r' && saved[at + 1] != '\n') clean.put('\n');
+        }
+        char[] secret =
+                clean.position() < MIN_CHARS / 2 ? saved.clone() : Arrays.copyOf(clean.array(), clean.position());
+        if (!Arrays.equals(secret, saved))
+            warnings.accept("the secret has " + String.join(", ", dropped) + ", which is ignored. Replicas of earlier"
+                    + " releases count it, so this one also proves and accepts the secret as it was saved. Remove it"
+                    + " when all are upgraded");
+        Arrays.fill(saved, '\0');
+        Arrays.fill(clean.array(), '\0');
+        return secret;
+    }
+
+    private static boolean isPacking(char each) {
+        return isBlank(each)
+                || Character.isSpaceChar(each)
+                || Character.getType(each) == Character.FORMAT
+                || SavedText.isQuote(each);
+    }
+
+    private static String nameOf(char each) {
+        return String.format(Locale.ROOT, "U+%04X %s", (int) each, Character.getName(each));
+    }
 
     /** Keeps a trimmed copy of {@code text}, or throws an {@link IllegalArgumentException}. */
     static SharedSecret of(char[] text) {
@@ -70,11 +108,10 @@ public interface SharedSecret {
             int length = in.readNBytes(bytes, 0, bytes.length);
             if (length == bytes.length)
                 throw new IllegalArgumentException(file + " is too long for a secret; check the path");
-            boolean isUtf16 = (bytes[0] & 0xFE) == 0xFE; // a byte order mark, as PowerShell writes it
-            if ((isUtf16 ? UTF_16 : UTF_8)
+            if (SavedText.charsetOf(bytes)
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes, 0, length), text, true)
-                    .isError()) throw new IllegalArgumentException(name + " is not text" + remedy());
+                    .isError()) throw new IllegalArgumentException(name + " is not text in UTF-8 or UTF-16" + remedy());
             return checked(text.flip(), name);
         } finally {
             Arrays.fill(bytes, (byte) 0);
@@ -89,8 +126,9 @@ public interface SharedSecret {
         if (length < MIN_CHARS || length > MAX_CHARS)
             throw new IllegalArgumentException(name + " has " + length + " characters, but needs " + MIN_CHARS + " to "
                     + MAX_CHARS + " random ones" + remedy());
-        if (text.chars().anyMatch(each -> Character.isISOControl(each) && !Character.isWhitespace(each)))
-            throw new IllegalArgumentException(name + " is not text" + remedy());
+        for (int at = 0; at < length; at++)
+            if (Character.isISOControl(text.charAt(at)) && !Character.isWhitespace(text.charAt(at)))
+                throw new IllegalArgumentException(name + " is not text: it has " + nameOf(text.charAt(at)) + remedy());
         boolean repeats = IntStream.rangeClosed(1, 9)
                 .anyMatch(period ->
                         IntStream.range(period, length).allMatch(at -> text.charAt(at) == text.charAt(at - period)));

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import org.quorate.ClusterException;
 import org.quorate.JoinInfo;
 import org.quorate.LinkConfig;
+import org.quorate.SavedText;
 import org.quorate.internal.InvalidJoinInfo;
 
 /**
@@ -94,7 +95,7 @@ public final class JoinInfoJson {
         if (text.length() > JoinInfo.MAX_TEXT_CHARS)
             throw InvalidJoinInfo.because("the text has " + text.length() + " characters; join information has at most "
                     + JoinInfo.MAX_TEXT_CHARS);
-        String dense = text.replaceAll("[ \t\r\n]+", "");
+        String dense = SavedText.dense(text);
         if (dense.isEmpty())
             throw InvalidJoinInfo.because("the join information is empty; copy the whole text from the member");
         try (JsonParser in = FACTORY.createParser(utf8(bytes(dense)))) {

@@ -92,6 +92,19 @@ class InquiryTest extends InquiryFixture {
     }
 
     @Test
+    void aSecretWithTwoFormsMeetsReplicasThatHaveEither() {
+        TestReplica both =
+                replica("both", new ClusterSecret("orchard", List.of(B.toCharArray(), A.toCharArray()), List.of(), 2));
+        TestReplica earlier = replica("earlier", secret(B, ""));
+        assertFinds(apple, both);
+        assertFinds(earlier, both);
+        assertFinds(both, earlier);
+        assertMissing(both.ask(apple.address()), Why.OTHER_SECRET, "secret");
+        assertFinds(both, apple);
+        assertFinds(both, earlier);
+    }
+
+    @Test
     void aReplicaAnswersItselfWithoutAConnection() {
         assertThat(apple.ask(apple.address())).isEqualTo(new Answer.Present(apple.address(), apple.presence()));
         assertThat(apple.count(JoinCounter.ACCEPTED)).isZero();

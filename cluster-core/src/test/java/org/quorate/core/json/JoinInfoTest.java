@@ -43,6 +43,11 @@ class JoinInfoTest {
     }
 
     @Test
+    void quotesAndAByteOrderMarkDoNoHarm() {
+        assertThat(JoinInfo.parse("\uFEFF\"" + RECORDED + "\"\r\n")).isEqualTo(JoinInfo.parse(RECORDED));
+    }
+
+    @Test
     void whatIsWrittenHasEveryFieldOfTheRecordedOneAndOurs() {
         Json written = Json.parse(json(JoinInfo.parse(RECORDED).encode()));
         Json recorded = VECTOR.get("json");

@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.SavedText;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.agent.socket.Failures;
@@ -83,7 +84,7 @@ final class AddCommand extends SetupCommand implements Callable<Integer> {
                 .put("command", "join")
                 .put("address", member == null ? "" : member.strip())
                 .put("info", info == null ? "" : info)
-                .put("fingerprint", Pasted.fingerprint(fingerprint))
+                .put("fingerprint", SavedText.fingerprint(fingerprint))
                 .put("force", force);
         if (port != null) request.put("port", port);
         if (tokenFile != null) token = SecretFile.token(tokenFile);

@@ -108,7 +108,7 @@ final class ProxmoxJoinCommand extends QuorateCommand implements Callable<Intege
             description = "how long to wait for the files before the join is undone (default: 120s)")
     private Duration timeout = Duration.ofMinutes(2);
 
-    @Option(names = "--force", description = "join although the cluster then has no quorum without this node")
+    @Option(names = "--force", description = "join although the cluster then has no quorum without its JVMs")
     private boolean force;
 
     @Option(names = "--json", description = JSON)
@@ -163,7 +163,7 @@ final class ProxmoxJoinCommand extends QuorateCommand implements Callable<Intege
     private JoinRequest request() {
         JoinRequest request = info.isEmpty() ? JoinRequest.of(member.strip()) : JoinRequest.of(JoinInfo.parse(info));
         if (!member.isBlank()) request = request.address(member.strip());
-        if (!fingerprint.isEmpty()) request = request.fingerprint(Pasted.fingerprint(fingerprint));
+        if (!fingerprint.isEmpty()) request = request.fingerprint(fingerprint);
         if (port != null) request = request.port(port);
         if (force) request = request.force();
         return request.quorumTimeout(timeout).confirm(shown -> Terminal.confirms(shown, this::progress));

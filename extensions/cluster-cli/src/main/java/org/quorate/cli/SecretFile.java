@@ -1,7 +1,5 @@
 package org.quorate.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -12,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.quorate.SavedText;
 import org.quorate.agent.socket.Failures;
 
 /**
@@ -33,7 +32,7 @@ final class SecretFile implements AutoCloseable {
 
     private SecretFile(String name, byte[] bytes) {
         this.name = name;
-        charset = charsetOf(bytes);
+        charset = SavedText.charsetOf(bytes);
         boolean isValid =
                 !charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
         text.flip();
@@ -58,19 +57,13 @@ final class SecretFile implements AutoCloseable {
         }
     }
 
-    private static Charset charsetOf(byte[] bytes) {
-        if (bytes.length < 2) return UTF_8;
-        if ((bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE) || (bytes[0] != 0 && bytes[1] == 0)) return UTF_16LE;
-        return (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF) || bytes[0] == 0 ? UTF_16BE : UTF_8;
-    }
-
     /** Returns the token in a file. Blank lines, quotes and a line break inside it do no harm. */
     static String token(Path file) {
         try (SecretFile secret = read(file)) {
             StringBuilder token = new StringBuilder();
             for (String line : secret.text.toString().lines().toList())
                 if (token.chars().filter(Character::isLetterOrDigit).count() < TOKEN_CHARS)
-                    token.append(Pasted.dense(line));
+                    token.append(SavedText.dense(line));
             if (token.length() < TOKEN_CHARS && !secret.problem.isEmpty()) throw secret.failure(secret.problem);
             if (token.isEmpty()) throw secret.failure("is empty; it should contain the token");
             return token.toString();

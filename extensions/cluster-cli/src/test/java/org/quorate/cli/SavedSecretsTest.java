@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ClusterManager;
+import org.quorate.SavedText;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.testkit.LoopbackAddress;
 
@@ -96,8 +97,8 @@ class SavedSecretsTest {
                 fingerprint.replace(":", ""),
                 "Fingerprint: " + fingerprint,
                 "sha256 Fingerprint=" + fingerprint))
-            assertThat(Pasted.fingerprint(text)).isEqualTo(fingerprint);
-        assertThat(Pasted.fingerprint("ab:cd")).isEqualTo("ab:cd");
+            assertThat(SavedText.fingerprint(text)).isEqualTo(fingerprint);
+        assertThat(SavedText.fingerprint("ab:cd")).isEqualTo("ab:cd");
     }
 
     /** The name is taken, so a join with a good secret gets as far as that objection. */

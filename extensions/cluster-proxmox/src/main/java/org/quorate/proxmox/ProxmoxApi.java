@@ -52,7 +52,9 @@ final class ProxmoxApi implements AutoCloseable {
         /** Returns the server's reason, safe for a terminal. */
         String why() {
             String message = body.get("message").shown();
-            return (message.isEmpty() ? "HTTP status " + status : message)
+            // before pve-http-server 5.2, the reason is only in the status line, which the client drops
+            String journal = status == 500 ? "; see 'journalctl -u pvedaemon' on that node" : "";
+            return (message.isEmpty() ? "HTTP status " + status + journal : message)
                     + body.get("errors").fields().values().stream()
                             .limit(10)
                             .map(each -> "; " + each.shown())

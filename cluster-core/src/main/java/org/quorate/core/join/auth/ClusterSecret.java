@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,15 +24,24 @@ import org.quorate.core.system.OwnThread;
 /**
  * The secret that all replicas of a cluster have, and a second one while it is being replaced. A replica proves the
  * first and accepts both. The key of each is derived once, on a thread of its own, when it is first needed; so a
- * derivation outlasts a connection that times out. Thread-safe.
+ * derivation outlasts a connection that times out.
+ *
+ * <p>A secret can have a second form, if releases differ in how they read it. Both are accepted, and a peer that refuses
+ * one gets the other. Thread-safe.
  */
 public final class ClusterSecret implements AutoCloseable {
     static final String USER = "secret";
+    private static final int MAX_PEERS = 1024;
 
     private final String cluster;
     private final byte[] salt;
     private final int iterations;
-    private final List<Key> keys = new ArrayList<>();
+    /** The first is proved; all are accepted. */
+    private final List<Key> keys;
+    /** How many of the keys are forms of the first secret. */
+    private final int forms;
+    /** The peers that get the second form. */
+    private final Set<InetSocketAddress> wantOtherForm = ConcurrentHashMap.newKeySet();
 
     /**
      * Copies the secrets. The caller wipes the arrays.
@@ -44,12 +55,45 @@ public final class ClusterSecret implements AutoCloseable {
 
     /** Copies the secrets of replicas that all hash them with {@code iterations}. */
     public ClusterSecret(String cluster, char[] secret, char[] alsoAccepted, int iterations) {
+        this(cluster, List.of(secret), List.of(alsoAccepted), iterations);
+    }
+
+    /** Copies one or two forms of each secret. Equal and empty ones are left out. */
+    public ClusterSecret(String cluster, List<char[]> secret, List<char[]> alsoAccepted, int iterations) {
         this.cluster = cluster;
         this.salt = Arrays.copyOf(
                 Scram.hash(("quorate formation " + cluster).getBytes(StandardCharsets.UTF_8)), Verifier.SALT_BYTES);
         this.iterations = iterations;
-        keys.add(new Key(secret));
-        if (alsoAccepted.length > 0) keys.add(new Key(alsoAccepted));
+        keys = new ArrayList<>();
+        secret.forEach(this::add);
+        forms = keys.size();
+        alsoAccepted.forEach(this::add);
+    }
+
+    private ClusterSecret(ClusterSecret whole, List<Key> keys) {
+        this.cluster = whole.cluster;
+        this.salt = whole.salt;
+        this.iterations = whole.iterations;
+        this.forms = 1;
+        this.keys = keys;
+    }
+
+    private void add(char[] secret) {
+        if (secret.length > 0 && keys.stream().noneMatch(key -> Arrays.equals(key.secret, secret)))
+            keys.add(new Key(secret));
+    }
+
+    /** Returns the secret in the form that is to be proved to {@code peer}. The caller does not close it. */
+    public ClusterSecret towards(InetSocketAddress peer) {
+        return wantOtherForm.contains(peer) ? new ClusterSecret(this, keys.subList(1, 2)) : this;
+    }
+
+    /** {@code peer} has refused the secret, so it gets the other form next time, if there is one. */
+    public void refusedBy(InetSocketAddress peer) {
+        if (forms < 2 || wantOtherForm.remove(peer)) return;
+        if (wantOtherForm.size() >= MAX_PEERS) wantOtherForm.clear();
+        wantOtherForm.add(peer);
+        var unused = keys.get(1).derive();
     }
 
     /** One secret and the key that is derived from it. */

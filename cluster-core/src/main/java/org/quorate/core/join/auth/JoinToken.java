@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.SavedText;
 
 /**
  * A secret that lets one node join once. The text has 40 letters and digits in eight groups: a number of 5 bytes, 16
@@ -51,8 +52,9 @@ public final class JoinToken implements AutoCloseable {
         byte[] bytes = new byte[NUMBER_BYTES + SECRET_BYTES + CHECK_BYTES];
         int count = 0;
         boolean valid = text.length <= MAX_TEXT_CHARS;
-        for (int i = 0; valid && i < text.length; i++) {
-            char c = text[i];
+        String dense = valid ? SavedText.dense(new String(text)) : "";
+        for (int i = 0; valid && i < dense.length(); i++) {
+            char c = dense.charAt(i);
             if (c == '-' || Character.isWhitespace(c)) continue;
             int digit = DIGITS.indexOf(Character.toLowerCase(c));
             valid = digit >= 0 && count < TEXT_CHARS;

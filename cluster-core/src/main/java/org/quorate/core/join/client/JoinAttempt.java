@@ -190,7 +190,7 @@ final class JoinAttempt {
                 "the clock of this host is " + Math.abs(behind) / 1000 + " s "
                         + (behind > 0 ? "behind" : "ahead of") + " that of "
                         + connection.welcome().node() + "; at most "
-                        + MOST_SKEW.toSeconds() + " s are allowed, so set it"));
+                        + MOST_SKEW.toSeconds() + " s are allowed, so correct the clock that is wrong, here or there"));
     }
 
     private void authenticate(MemberConnection connection) {

@@ -27,6 +27,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.quorate.Formation.Seed;
+import org.quorate.core.config.AddressBook;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NumericAddress;
 import org.quorate.core.join.auth.ClusterSecret;
@@ -112,6 +113,7 @@ public final class Inquirer implements AutoCloseable {
         final Seed seed;
         List<InetAddress> found = List.of();
         boolean isUnderWay;
+        boolean wasWarned;
         long beganNanos;
 
         Lookup(Seed seed) {
@@ -146,6 +148,11 @@ public final class Inquirer implements AutoCloseable {
             running.forEach(Inquiry::abort);
             running.clear();
         }
+    }
+
+    /** Returns the addresses of the seeds in the last round, of any IP version. For the thread that has run it. */
+    public List<InetAddress> seedAddresses() {
+        return seeds.stream().flatMap(each -> each.found.stream()).toList();
     }
 
     /** One round. */
@@ -195,13 +202,24 @@ public final class Inquirer implements AutoCloseable {
                 }
                 awaited.remove(each);
                 List<InetSocketAddress> addresses = usable(each.found.stream()
-                        .map(address -> new InetSocketAddress(address, each.seed.port()))
+                        .map(address -> reached(address, each.seed, own.join()))
                         .toList());
+                if (addresses.isEmpty()) warnOfVersion(each);
                 resolved.add(new Round.Seed(each.seed.toString(), addresses));
                 choose(addresses, FOR_SEEDS / seeds.size()); // its share, so that no seed waits for another one
             }
             if (awaited.isEmpty()) choose(List.copyOf(known), MAX_ASKED);
             return wait;
+        }
+
+        private void warnOfVersion(Lookup lookup) {
+            if (lookup.wasWarned || lookup.found.stream().noneMatch(NumericAddress::isOfOneHost)) return;
+            lookup.wasWarned = true;
+            LOG.warn(
+                    "the seed {} is ignored, because its addresses have another IP version than this replica's, {}; all"
+                            + " replicas must use the same version",
+                    lookup.seed,
+                    NumericAddress.text(own.join()));
         }
 
         private List<InetSocketAddress> usable(Collection<InetSocketAddress> addresses) {
@@ -234,10 +252,12 @@ public final class Inquirer implements AutoCloseable {
                 report(ready);
                 return;
             }
-            Inquiry inquiry = new Inquiry(address, secret, replica, random, timeout);
+            Inquiry inquiry = new Inquiry(address, secret.towards(address), replica, random, timeout);
             running.add(inquiry);
             threads.execute(() -> {
                 Answer answer = answerOf(inquiry);
+                if (answer instanceof Answer.Missing missing && missing.why() == Why.OTHER_SECRET)
+                    secret.refusedBy(address);
                 events.add(() -> end(inquiry, answer));
             });
         }
@@ -263,6 +283,16 @@ public final class Inquirer implements AutoCloseable {
             answers.add(answer);
             listener.accept(answer);
         }
+    }
+
+    /** Debian resolves a host's own name to 127.0.1.1, where its replicas do not listen. */
+    static InetSocketAddress reached(InetAddress address, Seed seed, InetSocketAddress own) {
+        InetAddress listening = own.getAddress();
+        boolean isName = !AddressBook.isDigits(seed.host()) && !seed.host().equals("localhost");
+        boolean isThisHost = address.isLoopbackAddress()
+                && !listening.isLoopbackAddress()
+                && (isName || seed.port() == own.getPort());
+        return new InetSocketAddress(isThisHost ? listening : address, seed.port());
     }
 
     private static Answer answerOf(Inquiry inquiry) {

@@ -1,0 +1,40 @@
+package org.quorate;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SavedTextTest {
+    @TempDir
+    Path temp;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileReadsTheSameInEachEncoding(String charset) throws IOException {
+        for (String saved : List.of("a\n\u00e4\n", "\uFEFFa\r\n\u00e4\r\n", "a\r\u00e4\r"))
+            assertThat(SavedText.read(Files.writeString(temp.resolve("file"), saved, Charset.forName(charset))))
+                    .isEqualTo("a\n\u00e4\n");
+    }
+
+    @Test
+    void anotherEncodingIsNamed() throws IOException {
+        Path file = Files.writeString(temp.resolve("file"), "B\u00fcro", ISO_8859_1);
+        assertThatThrownBy(() -> SavedText.read(file)).hasMessageContainingAll(file.toString(), "save it as UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ab-c", "\"ab-c\" \r\n", "\uFEFF'ab-\n c'", "\u201Cab\u2013c\u201D", "`a\u200Bb-c\u00A0`"})
+    void pastedTextLosesItsPacking(String pasted) {
+        assertThat(SavedText.dense(pasted)).isEqualTo("ab-c");
+    }
+}
