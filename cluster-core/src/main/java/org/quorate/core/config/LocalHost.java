@@ -26,6 +26,11 @@ public interface LocalHost {
         return Optional.empty();
     }
 
+    /** Returns why {@link #resolve} may give outdated answers for long, and the remedy; empty if it does not. */
+    default Optional<String> staleLookups() {
+        return Optional.empty();
+    }
+
     /** Returns the name of the interface with the address {@code own}; empty if there is none. */
     default String interfaceOf(InetAddress own) {
         return "";

@@ -1,5 +1,6 @@
 package org.quorate.core.formation;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import org.quorate.JoinRequest;
 import org.quorate.Link;
 import org.quorate.core.config.AddressBook;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.config.NameRule;
-import org.quorate.core.files.OwnAddresses;
 
 /**
  * Where a replica can be reached.
@@ -34,7 +33,8 @@ public record OwnPlace(String suffix, InetSocketAddress bind, InetAddress addres
      *
      * @param join the join address that the application has set, unresolved
      * @param formerPort the replica's last join port; 0 if it is new
-     * @throws ClusterException with {@link Code#ADDRESS_NOT_LOCAL} if this host has no suitable address
+     * @throws ClusterException with {@link Code#ADDRESS_NOT_LOCAL} if this host has no suitable address. It is
+     *     {@linkplain ClusterException#isRetryable retryable} if waiting can help
      */
     public static List<OwnPlace> candidates(
             List<Seed> seeds, Optional<InetSocketAddress> join, Optional<Link> link, int formerPort, LocalHost host) {
@@ -43,13 +43,53 @@ public record OwnPlace(String suffix, InetSocketAddress bind, InetAddress addres
 
     /** Returns the name of a new node here, if the application has set none. */
     public String name(LocalHost host) {
-        if (suffix.isEmpty())
-            OwnAddresses.nameProblem("", host).ifPresent(problem -> {
-                throw new ClusterException(Code.NAME_INVALID, problem);
-            });
-        String name = OwnAddresses.nodeName("", host);
-        int most = NameRule.NODE.maxChars() - suffix.length();
-        return NameRule.NODE.checked(name.substring(0, Math.min(name.length(), most)) + suffix);
+        return HostNames.usual(host.hostName(), address, suffix);
+    }
+
+    /** Returns the name of a new node here if another host already has the usual one. */
+    public String distinctName(LocalHost host) {
+        return HostNames.whole(host.hostName(), address, suffix);
+    }
+
+    /**
+     * Returns why a replica that has found this place by itself should look again; empty if it should stay.
+     *
+     * @param ofSeeds the present addresses of the seeds; none if they are to be ignored
+     * @param former the addresses that the host had when this place was found
+     */
+    public Optional<String> whyOutdated(List<InetAddress> ofSeeds, List<InetAddress> former, LocalHost host) {
+        if (address.isLoopbackAddress()) return Optional.empty();
+        List<InetAddress> all = routable(host.addresses());
+        String own = address.getHostAddress();
+        // without a new address, the old one may return
+        if (!all.contains(address))
+            return all.stream()
+                    .filter(each -> !former.contains(each))
+                    .findFirst()
+                    .map(next -> "this host no longer has the address " + own + ", but " + next.getHostAddress());
+        if (ofSeeds.contains(address)) return Optional.empty();
+        List<InetAddress> usable = ofVersions(all, routable(ofSeeds));
+        return all.stream()
+                .filter(each -> ofSeeds.contains(each) && each.getClass() == address.getClass())
+                .findFirst()
+                .map(shown -> "the seeds show this host at " + shown.getHostAddress() + ", not at " + own)
+                .or(() -> usable.contains(address)
+                        ? Optional.empty()
+                        : Optional.of("the seeds have another IP version than this replica's address " + own));
+    }
+
+    private static List<InetAddress> routable(List<InetAddress> addresses) {
+        return addresses.stream()
+                .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+                .toList();
+    }
+
+    /** Returns the addresses with an IP version of the seeds, or all if there is none. */
+    private static List<InetAddress> ofVersions(List<InetAddress> all, List<InetAddress> ofSeeds) {
+        List<InetAddress> alike = all.stream()
+                .filter(own -> ofSeeds.stream().anyMatch(seed -> seed.getClass() == own.getClass()))
+                .toList();
+        return alike.isEmpty() ? all : alike;
     }
 
     /** Returns the UDP address beside the join port with this number. */
@@ -107,7 +147,10 @@ public record OwnPlace(String suffix, InetSocketAddress bind, InetAddress addres
                 throw new ClusterException(
                         Code.ADDRESS_NOT_LOCAL,
                         "link 0 needs the address at which the others reach this node, not " + udp.getHostAddress()
-                                + "; this host has " + listed());
+                                + "; this host has " + listed(),
+                        List.of(),
+                        false,
+                        null);
             return new OwnPlace(
                     suffix,
                     bind,
@@ -152,29 +195,58 @@ public record OwnPlace(String suffix, InetSocketAddress bind, InetAddress addres
             return ports.size() == 1 ? ports.get(0) : JoinRequest.DEFAULT_PORT;
         }
 
-        /** Returns the address of the host name, or else the one that leads to a seed, or else the only one. */
+        /**
+         * Returns the address that the seeds show for this host. Otherwise, among those of their IP version, that of the
+         * host name, or else the one that leads to a seed, or else the only one.
+         */
         private InetAddress own() {
             if (seeds.isEmpty()) return InetAddress.getLoopbackAddress();
+            List<InetAddress> all = routable(host.addresses());
+            // the usual case needs no name server
+            if (all.size() == 1) return all.get(0);
+            List<List<InetAddress>> bySeed =
+                    seeds.stream().map(seed -> resolve(seed.host())).toList();
+            List<InetAddress> ofSeeds = bySeed.stream().flatMap(List::stream).toList();
+            List<InetAddress> usable = ofVersions(all, routable(ofSeeds));
             String name = host.hostName();
-            List<InetAddress> all =
-                    host.addresses().stream().filter(Search::isRoutable).toList();
-            return Optional.of(name)
-                    .filter(it -> !it.isEmpty())
-                    .flatMap(book::find)
+            List<InetAddress> named =
+                    resolve(name).stream().filter(usable::contains).toList();
+            // records of the two IP versions appear at different times, and all replicas must choose the same version
+            List<InetAddress> shown = ofSeeds.stream()
                     .filter(all::contains)
-                    .or(() -> seeds.stream()
-                            .flatMap(seed -> book.find(seed.host()).flatMap(host::sourceTo).stream())
-                            .filter(each -> all.contains(each) || all.isEmpty())
+                    .filter(each ->
+                            named.isEmpty() || each.getClass() == named.get(0).getClass())
+                    .toList();
+            return named.stream()
+                    .filter(shown::contains)
+                    .findFirst()
+                    .or(() -> shown.stream().findFirst())
+                    .or(() -> named.stream().findFirst())
+                    .or(() -> ofSeeds.stream()
+                            .flatMap(seed -> host.sourceTo(seed).stream())
+                            .filter(each -> usable.contains(each) || all.isEmpty())
                             .findFirst())
-                    .or(() -> all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty())
+                    .or(() -> usable.size() == 1 ? Optional.of(usable.get(0)) : Optional.empty())
                     .orElseThrow(() -> new ClusterException(
                             Code.ADDRESS_NOT_LOCAL,
-                            "neither the host name " + name + " nor the seeds tell at which address the other replicas"
-                                    + " reach this one; give the address of link 0: this host has " + listed()));
+                            "neither the host name " + name + " nor the seeds "
+                                    + seeds.stream().map(Seed::host).collect(Collectors.joining(", "))
+                                    + " tell at which address the other replicas reach this one; check that the seeds"
+                                    + " resolve, or give the address of link 0 with joinAddress or --join-address: this"
+                                    + " host has " + listed(),
+                            List.of(),
+                            // a record or a route may still come
+                            bySeed.contains(List.of()) || !routable(ofSeeds).isEmpty(),
+                            null));
         }
 
-        private static boolean isRoutable(InetAddress address) {
-            return !address.isLoopbackAddress() && !address.isLinkLocalAddress();
+        /** Returns all addresses, those of IPv4 first. */
+        private List<InetAddress> resolve(String name) {
+            return name.isEmpty()
+                    ? List.of()
+                    : host.resolve(name).stream()
+                            .sorted(Comparator.comparing(each -> each instanceof Inet6Address))
+                            .toList();
         }
 
         private InetAddress given(String address, String what) {
@@ -183,7 +255,10 @@ public record OwnPlace(String suffix, InetSocketAddress bind, InetAddress addres
                     .orElseThrow(() -> new ClusterException(
                             Code.ADDRESS_NOT_LOCAL,
                             what + " has the address " + address + ", which is not one of this host; it has "
-                                    + listed()));
+                                    + listed(),
+                            List.of(),
+                            false,
+                            null));
         }
 
         private boolean isLocal(InetAddress address) {

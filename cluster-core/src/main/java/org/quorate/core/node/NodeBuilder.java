@@ -43,6 +43,7 @@ import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
 import org.quorate.core.node.NodePreparation.Ready;
+import org.quorate.core.pki.LibraryProblem;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.system.OwnThread;
@@ -283,6 +284,16 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     private ClusterManager startHere(BooleanSupplier isCancelled) {
+        try {
+            return startAny(isCancelled);
+        } catch (LinkageError | SecurityException failure) {
+            Optional<ClusterException> explained = LibraryProblem.of(failure);
+            if (explained.isPresent()) throw explained.get();
+            throw failure;
+        }
+    }
+
+    private ClusterManager startAny(BooleanSupplier isCancelled) {
         AddressWait wait = new AddressWait(host, addressTimeout, progress, isCancelled);
         Function<FixedConfig, NodeSettings> fixed = config;
         EmbeddedClusterManager node;
@@ -306,12 +317,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
             throw new IllegalStateException("a replica needs a data directory that outlives it; set it with dataDir,"
                     + " or make the formation disposable");
         wait.forOneOf(links.stream().map(Link::address).toList());
-        long began = System.nanoTime();
+        ReplicaWait forCluster = new ReplicaWait(replicas, host, progress, isCancelled);
         while (true) {
             NodeEnvironment environment = environment(dataDir != null ? dataDir : ReplicaStart.temporaryDirectory());
             EmbeddedClusterManager node = new ReplicaStart(
                             replicas, environment, dataDir == null, options, leases, secretIterations)
-                    .run(began, progress, isCancelled);
+                    .run(forCluster)
+                    .orElse(null);
+            if (node == null) continue;
             try {
                 if (!node.hadData()) awaitData(node, FIRST_DATA, FIRST_DATA);
                 return node;

@@ -2,6 +2,7 @@ package org.quorate.core.node;
 
 import static java.util.Objects.requireNonNull;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,6 +74,11 @@ final class ReplicaPort implements Replica, AutoCloseable {
             if (answer instanceof Answer.Present present) meet(present.presence());
             engine.accept(new FormationInput.Answered(answer));
         });
+    }
+
+    /** See {@link Inquirer#seedAddresses}. */
+    List<InetAddress> seedAddresses() {
+        return inquirer.seedAddresses();
     }
 
     private void meet(Presence other) {

@@ -9,21 +9,20 @@ import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.Formation;
 import org.quorate.NodeConfig;
-import org.quorate.Progress;
 import org.quorate.TotemConfig;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.NameRule;
@@ -44,7 +43,6 @@ import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
-import org.quorate.internal.Durations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,37 +82,42 @@ final class ReplicaStart {
         try {
             return Files.createTempDirectory("quorate-");
         } catch (IOException failed) {
-            throw FileProblem.unusable(Path.of(System.getProperty("java.io.tmpdir")), failed);
+            throw new ClusterException(
+                    Code.DATA_DIR_UNUSABLE,
+                    "a disposable replica without a data directory keeps its files in java.io.tmpdir, but "
+                            + System.getProperty("java.io.tmpdir") + " cannot be used (" + FileProblem.withFile(failed)
+                            + "); set a data directory, or let java.io.tmpdir name a writable one",
+                    failed);
         }
     }
 
-    /** Returns the node when it is a member of a formed cluster. Blocks; the timeout counts from {@code began}. */
-    EmbeddedClusterManager run(long began, Consumer<Progress> progress, BooleanSupplier isCancelled) {
-        RunningReplica replica = open();
+    /**
+     * Returns the node when it is a member of a formed cluster. Blocks.
+     *
+     * @return empty if the replica has to start again with another address or name
+     */
+    Optional<EmbeddedClusterManager> run(ReplicaWait wait) {
+        RunningReplica replica = open(wait);
+        PlaceCheck place = replica.place();
         boolean done = false;
         try {
-            String reported = "";
-            while (!OwnThread.await(replica.whenFormed(), PERIOD_MILLIS)) {
-                if (isCancelled.getAsBoolean()) throw new ClusterException(Code.CLOSED, "the start was cancelled");
-                if (System.nanoTime() - began >= formation.timeout().toNanos())
-                    throw new ClusterException(
-                            Code.TIMEOUT,
-                            "no cluster after " + Durations.text(formation.timeout()) + ": " + replica.reason());
-                if (reported.equals(replica.reason())) continue;
-                reported = replica.reason();
-                Progress step = new Progress(Formation.WAITING, reported, 0);
-                progress.accept(step);
-                formation.progress().accept(step);
-            }
+            while (!OwnThread.await(replica.whenFormed(), PERIOD_MILLIS)) wait.goOn(replica.reason());
             EmbeddedClusterManager node = Futures.await(replica.whenFormed(), Duration.ZERO);
             done = true;
-            return node;
+            return Optional.of(node);
+        } catch (ClusterException ended) {
+            if (!place.hasObjected() || ended.code() != Code.ADDRESS_NOT_LOCAL) throw ended;
+            String why = String.valueOf(ended.getMessage()).replaceFirst("; start the replica again$", "");
+            LOG.info("the replica starts again: {}", why);
+            wait.needsDistinctName |= place.needsDistinctName();
+            wait.goOn(why);
+            return Optional.empty();
         } finally {
             if (!done) replica.close();
         }
     }
 
-    private RunningReplica open() {
+    private RunningReplica open(ReplicaWait wait) {
         ReplicaDirectory directory = null;
         ClusterSecret secret = null;
         Taken taken = null;
@@ -126,11 +129,16 @@ final class ReplicaStart {
             OwnThread.start("cluster-warm-up", JoinConnection::warmUp);
             Optional<String> formerName = recover(directory);
             Optional<ReplicaMemory> former = directory.memory();
-            taken = take(former.map(ReplicaMemory::joinPort).orElse(0));
+            taken = take(awaitPlaces(former.map(ReplicaMemory::joinPort).orElse(0), wait));
             OwnPlace place = taken.place();
-            String name = formerName.orElseGet(() -> environment.nodeName().isEmpty()
-                    ? place.name(environment.host())
-                    : NameRule.NODE.checked(environment.nodeName()));
+            String distinctName = place.distinctName(environment.host());
+            boolean isDerived = formerName.isEmpty() && environment.nodeName().isEmpty();
+            String name = isDerived
+                    ? wait.needsDistinctName ? distinctName : place.name(environment.host())
+                    : formerName.orElseGet(() -> NameRule.NODE.checked(environment.nodeName()));
+            boolean mayMove = environment.links().isEmpty()
+                    && (environment.joinAddress().isEmpty()
+                            || place.bind().getAddress().isAnyLocalAddress());
             int port = taken.port().address().getPort();
             ReplicaMemory memory = new ReplicaMemory(
                     port,
@@ -141,6 +149,7 @@ final class ReplicaStart {
                     settings(name, new InetSocketAddress(place.address(), port), taken.link()),
                     new ReplicaFiles(directory, memory, environment.named(name), formation.clusterName()),
                     new ReplicaPort(formation, taken.port(), secret, environment.host()),
+                    new PlaceCheck(place, environment.host(), mayMove, isDerived && !name.equals(distinctName)),
                     own -> NodeParts.build(own.withJoinPorts(joinPorts()), options, leases, environment.clock()));
             replica.begin();
             done = true;
@@ -152,17 +161,23 @@ final class ReplicaStart {
         }
     }
 
+    /** The saved form comes first: replicas with the same file have that one, whatever their release. */
     private ClusterSecret secret() {
-        char[] first = formation.readSecret(warning -> LOG.warn("{}", warning));
-        char[] second = {};
+        List<char[]> all = new ArrayList<>();
         try {
-            second = formation
+            all.add(formation.readSecret(warning -> LOG.warn("{}", warning)));
+            all.add(formation
                     .readAlsoAccepted(warning -> LOG.warn("{}", warning))
-                    .orElse(second);
-            return new ClusterSecret(formation.clusterName(), first, second, iterations);
+                    .orElse(new char[0]));
+            all.addAll(formation.readSecretsAsSaved());
+            if (all.size() == 3) all.add(new char[0]);
+            return new ClusterSecret(
+                    formation.clusterName(),
+                    List.of(all.get(2), all.get(0)),
+                    List.of(all.get(3), all.get(1)),
+                    iterations);
         } finally {
-            Arrays.fill(first, '\0');
-            Arrays.fill(second, '\0');
+            all.forEach(each -> Arrays.fill(each, '\0'));
         }
     }
 
@@ -201,14 +216,35 @@ final class ReplicaStart {
         return ports;
     }
 
-    /** Takes the first place whose two ports are free. */
-    private Taken take(int formerPort) {
-        List<OwnPlace> places = OwnPlace.candidates(
+    /** Waits for a record or a route, if the replica cannot tell its address without one. */
+    private List<OwnPlace> awaitPlaces(int formerPort, ReplicaWait wait) {
+        for (String logged = ""; ; ) {
+            try {
+                return places(formerPort);
+            } catch (ClusterException unknown) {
+                if (!unknown.isRetryable()) throw unknown;
+                String why = String.valueOf(unknown.getMessage());
+                if (!why.equals(logged)) LOG.info("the replica is waiting: {}", why);
+                logged = why;
+                for (int i = 0; i < 1000 / PERIOD_MILLIS; i++) {
+                    wait.goOn(why);
+                    boolean unused = OwnThread.await(new CompletableFuture<>(), PERIOD_MILLIS);
+                }
+            }
+        }
+    }
+
+    private List<OwnPlace> places(int formerPort) {
+        return OwnPlace.candidates(
                 formation.seeds(),
                 environment.joinAddress().map(it -> InetSocketAddress.createUnresolved(it.host(), it.port())),
                 environment.links().stream().findFirst(),
                 formerPort,
                 environment.host());
+    }
+
+    /** Takes the first place whose two ports are free. */
+    private Taken take(List<OwnPlace> places) {
         @Nullable ClusterException busy = null;
         for (OwnPlace place : places) {
             FormationPort.Bound port = null;

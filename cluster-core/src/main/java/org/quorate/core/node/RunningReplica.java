@@ -51,6 +51,7 @@ final class RunningReplica implements FormationEffect.Host {
     private final ReplicaSettings settings;
     private final ReplicaFiles files;
     private final ReplicaPort port;
+    private final PlaceCheck place;
     private final Function<NodeSettings, NodeParts> builder;
     private final FormationLoop loop;
     private final CompletableFuture<EmbeddedClusterManager> formed = new CompletableFuture<>();
@@ -70,7 +71,12 @@ final class RunningReplica implements FormationEffect.Host {
 
     /** Takes over the files and the port. */
     RunningReplica(
-            ReplicaSettings settings, ReplicaFiles files, ReplicaPort port, Function<NodeSettings, NodeParts> builder) {
+            ReplicaSettings settings,
+            ReplicaFiles files,
+            ReplicaPort port,
+            PlaceCheck place,
+            Function<NodeSettings, NodeParts> builder) {
+        this.place = place;
         this.settings = settings;
         this.files = files;
         this.port = port;
@@ -89,6 +95,10 @@ final class RunningReplica implements FormationEffect.Host {
     /** Completes when the node runs in a formed cluster. Fails if the replica ends before. */
     CompletableFuture<EmbeddedClusterManager> whenFormed() {
         return formed;
+    }
+
+    PlaceCheck place() {
+        return place;
     }
 
     /** Returns what the replica is waiting for. */
@@ -176,8 +186,16 @@ final class RunningReplica implements FormationEffect.Host {
     @Override
     public void ask(List<InetSocketAddress> further, List<Answer.Present> known) {
         loop.begin(
-                () -> new FormationInput.RoundEnded(port.round(further, known)),
+                () -> new FormationInput.RoundEnded(checkPlace(port.round(further, known))),
                 failed -> new FormationInput.RoundEnded(new Round(List.of(), List.of(), 1)));
+    }
+
+    private Round checkPlace(Round round) {
+        Run present = run;
+        boolean isQuorate = present != null && present.manager.isQuorate();
+        if (!isClosing)
+            place.after(round, port.seedAddresses(), port.presence(), isQuorate).ifPresent(this::fail);
+        return round;
     }
 
     @Override
@@ -217,7 +235,8 @@ final class RunningReplica implements FormationEffect.Host {
     @Override
     public void join(InetSocketAddress address, Presence member) {
         loop.begin(
-                () -> files.join(address, member.key(), settings.link(), port.secret()),
+                () -> files.join(
+                        address, member.key(), settings.link(), port.secret().towards(address)),
                 failed -> new FormationInput.Failed(Task.JOIN, refusal(failed), FormationLoop.messageOf(failed)));
     }
 

@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,23 @@ public final class SystemHost implements LocalHost {
         } catch (UnknownHostException unknown) {
             return List.of();
         }
+    }
+
+    @Override
+    public Optional<String> staleLookups() {
+        return stale("networkaddress.cache.ttl", "sun.net.inetaddr.ttl")
+                .or(() -> stale("networkaddress.cache.negative.ttl", "sun.net.inetaddr.negative.ttl"));
+    }
+
+    /** The JDK prefers the security property. */
+    private static Optional<String> stale(String securityProperty, String systemProperty) {
+        String set = Security.getProperty(securityProperty);
+        String name = set != null ? securityProperty : systemProperty;
+        String seconds = (set != null ? set : System.getProperty(systemProperty, "0")).strip();
+        if (!seconds.matches("-[0-9]+|[1-9][0-9]{2,}")) return Optional.empty();
+        return Optional.of("this JVM keeps the answers of name servers "
+                + (seconds.startsWith("-") ? "for ever" : "for " + seconds + " s") + " (" + name + "=" + seconds
+                + "), so the addresses of the seeds may be outdated. Set it to 30 or less, and restart");
     }
 
     /** Connects a datagram socket, which chooses the source address and sends nothing. */

@@ -8,8 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.ClusterException;
 import org.quorate.Formation.Seed;
 import org.quorate.Link;
+import org.quorate.core.config.NameRule;
+import org.quorate.core.join.HostWithSeeds;
 import org.quorate.core.join.SimpleHost;
 
 class OwnPlaceTest {
@@ -68,6 +73,74 @@ class OwnPlaceTest {
     @Test
     void aHostWithSeveralAddressesAndNoHintIsAskedForOne() {
         assertThatThrownBy(() -> places(SimpleHost.of("vm", "127.0.1.1", "10.0.0.7", "10.0.1.7"), "orders-peers"))
-                .hasMessageContainingAll("give the address of link 0", "10.0.1.7");
+                .hasMessageContainingAll("give the address of link 0", "--join-address", "10.0.1.7")
+                .isInstanceOfSatisfying(
+                        ClusterException.class,
+                        failure -> assertThat(failure.isRetryable()).isTrue());
+    }
+
+    private static OwnPlace place(HostWithSeeds host) {
+        return OwnPlace.candidates(List.of(Seed.parse("peers")), Optional.empty(), Optional.empty(), 0, host)
+                .get(0);
+    }
+
+    private static HostWithSeeds host(String own, String peers) {
+        return new HostWithSeeds(
+                SimpleHost.of("vm", own.split(" ", -1)), peers.isEmpty() ? List.of() : List.of(peers.split(" ", -1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.7 10.0.1.7, 10.0.1.6 10.0.1.7, 10.0.1.7",
+        "10.0.0.7 10.0.1.7, 10.0.1.7 10.0.0.7, 10.0.0.7",
+        "10.0.0.7 10.0.1.7, '', 10.0.0.7",
+        "10.0.0.7 fd00::7, 10.0.0.6 fd00::7, 10.0.0.7",
+        "10.0.0.7 fd00::7, fd00::6, fd00:0:0:0:0:0:0:7"
+    })
+    void theSeedsDecideBetweenSeveralAddresses(String own, String peers, String chosen) {
+        assertThat(place(host(own, peers)).address().getHostAddress()).isEqualTo(chosen);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.7 10.0.1.7 fd00::7, 10.0.0.6, ''",
+        "10.0.0.7 10.0.1.7 fd00::7, 10.0.0.6 fd00::7, ''",
+        "10.0.1.7 fd00::7, '', ''",
+        "10.0.0.8 10.0.1.7 fd00::7, '', no longer has",
+        "10.0.0.7 10.0.1.7 fd00::7, 10.0.1.7, seeds show",
+        "10.0.0.7 10.0.1.7 fd00::7, fd00::6, IP version"
+    })
+    void aPlaceIsOutdatedOnlyIfThereIsABetterOne(String own, String peers, String why) {
+        HostWithSeeds first = host("10.0.0.7 10.0.1.7 fd00::7", "");
+        HostWithSeeds later = host(own, peers);
+        Optional<String> found = place(first).whyOutdated(later.resolve("peers"), first.addresses(), later);
+        assertThat(found.isEmpty()).isEqualTo(why.isEmpty());
+        assertThat(found.orElse("")).contains(why);
+        if (found.isPresent())
+            assertThat(place(later).whyOutdated(later.resolve("peers"), later.addresses(), later))
+                    .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web-1.example.org, web-1, web-1-example-org",
+        "orders.1, orders-1, orders-1",
+        "orders.2.x7k, orders-2-x7k, orders-2-x7k",
+        "localhost.localdomain, node-10-0-0-7, node-10-0-0-7",
+        "'', node-10-0-0-7, node-10-0-0-7"
+    })
+    void aHostNameBecomesANodeName(String hostName, String usual, String distinct) {
+        SimpleHost host = SimpleHost.of(hostName, "10.0.0.7");
+        OwnPlace place = place(new HostWithSeeds(host, List.of()));
+        assertThat(List.of(place.name(host), place.distinctName(host))).containsExactly(usual, distinct);
+    }
+
+    @Test
+    void differentOddHostNamesGetDifferentValidNames() {
+        assertThat(Stream.of("a_b", "a b", "-a", "a-", "_", "\u00e4", "\u00f6", "a".repeat(64), "a".repeat(65))
+                        .map(name -> SimpleHost.of(name, "10.0.0.7"))
+                        .map(host -> place(new HostWithSeeds(host, List.of())).name(host)))
+                .doesNotHaveDuplicates()
+                .allMatch(name -> NameRule.NODE.problemOf(name).isEmpty());
     }
 }

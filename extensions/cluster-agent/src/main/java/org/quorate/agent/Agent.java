@@ -245,10 +245,12 @@ public final class Agent {
     private boolean startsOver(Throwable failure) {
         return formation != null
                 && Failures.cause(failure) instanceof ClusterException ended
-                && (ended.code() == Code.REMOVED || ended.code() == Code.CLUSTER_LOST);
+                && (ended.code() == Code.REMOVED
+                        || ended.code() == Code.CLUSTER_LOST
+                        || (ended.code() == Code.ADDRESS_NOT_LOCAL && ended.isRetryable()));
     }
 
-    /** Starts a replica again, which has already moved the files of its former cluster to a backup. */
+    /** Starts a replica again, which has another address or has moved the files of its former cluster to a backup. */
     private void beginAgain(Throwable reason) {
         CompletableFuture<ClusterManager> next = new CompletableFuture<>();
         waiting(new Progress("RESTARTING", "starting again: " + Failures.message(reason), 0));

@@ -143,7 +143,9 @@ final class Messages {
                 + ", but it is read-only and cannot admit this replica. "
                 + (settings.isDisposable()
                         ? "If its majority is lost, the replicas start over by themselves when at least "
-                                + settings.size() + " are running and all addresses of the seeds answer"
+                                + settings.size()
+                                + " are running and all addresses of the seeds answer. Kubernetes keeps the"
+                                + " addresses of pods on a dead machine until you delete them by force, or their Node"
                         : remedy(members.size(), settings.size()));
     }
 

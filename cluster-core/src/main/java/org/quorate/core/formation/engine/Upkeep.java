@@ -20,6 +20,9 @@ final class Upkeep {
     /** How long a closing node waits for a read-only store. A change of the ring takes less. */
     static final Duration WRITABLE_WITHIN = Duration.ofSeconds(5);
 
+    /** How long a closing node that stays listed waits for the next one to leave. */
+    static final Duration OTHERS_LEAVE_WITHIN = Duration.ofSeconds(5);
+
     private static final Duration REMOVE_RETRY = Duration.ofSeconds(5);
     private static final Duration LEAVE_RETRY = Duration.ofMillis(250);
     private static final Comparator<String> SHORT_NAMES_FIRST =
@@ -35,6 +38,11 @@ final class Upkeep {
     private boolean isWritable;
     private long observedAt;
     private long readOnlySince;
+    /** The fewest nodes or voters since this node was closed, and when that number was reached. */
+    private int leastCounted = Integer.MAX_VALUE;
+
+    private long shrunkAt;
+    private boolean areTwiceAsMany;
 
     Upkeep(Replica replica, Peers peers) {
         this.replica = replica;
@@ -74,7 +82,7 @@ final class Upkeep {
     boolean leave() {
         if (replica.isBusy(Task.LEAVE)) return true;
         int floor = floor();
-        if (!replica.settings.isDisposable() && isAmongFirst(floor)) return false;
+        if (!replica.settings.isDisposable() && isAmongFirst(floor)) return letsOthersLeave(floor);
         List<NodeId> rest = listed();
         rest.remove(replica.id());
         List<ListedNode> inTheWay = new ArrayList<>();
@@ -93,6 +101,24 @@ final class Upkeep {
         if (inTheWay.isEmpty()) replica.run(Task.LEAVE, new FormationEffect.Leave(floor), LEAVE_RETRY);
         else remove(inTheWay.get(0), floor, "it is absent, and the others would have no quorum without this node");
         return true;
+    }
+
+    /**
+     * If all are stopped at once, the further nodes need the first ones to leave. Otherwise the first ones would have no
+     * majority when they return alone. So they stay for as long as the others keep leaving.
+     */
+    private boolean letsOthersLeave(int floor) {
+        int counted = Math.max(replica.roster.size(), replica.node.voters().size());
+        areTwiceAsMany |= counted >= 2 * floor;
+        if (counted < leastCounted) {
+            leastCounted = counted;
+            shrunkAt = replica.now();
+        }
+        boolean mayShrink = replica.node.view().size() > floor || replica.roster.size() < counted;
+        return areTwiceAsMany
+                && mayShrink
+                && !replica.hasPassed(OTHERS_LEAVE_WITHIN, shrunkAt)
+                && (isWritable || !replica.hasPassed(WRITABLE_WITHIN, readOnlySince));
     }
 
     private void remove(ListedNode node, int floor, String reason) {

@@ -313,6 +313,20 @@ class FormationCasesTest {
     }
 
     @Test
+    void theFirstPodsHaveQuorumAfterTwiceAsManyWereClosedAtOnce() {
+        SimulatedCluster cluster = form(3, 6, false);
+        start(3, 4, 5);
+        awaitCluster(5);
+        world.runFor(2);
+        for (int each = 0; each < 6; each++) pod(each).replica.close();
+        world.await("all have stopped", () -> world.pods.stream().allMatch(each -> each.replica == null), 20);
+        start(0, 1, 2);
+        awaitCluster(10);
+        assertThat(pod(0).directory.cluster).isSameAs(cluster);
+        assertThat(names(cluster)).containsExactlyInAnyOrder("pod-0", "pod-1", "pod-2");
+    }
+
+    @Test
     void oneOfTheFirstPodsOnlyStopsAndShortNamesComeFirst() {
         world(4, false);
         pod(0).name = "pod-10";

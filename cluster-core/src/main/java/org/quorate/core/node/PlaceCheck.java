@@ -1,0 +1,62 @@
+package org.quorate.core.node;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.formation.OwnPlace;
+import org.quorate.core.join.inquiry.Answer;
+import org.quorate.core.join.inquiry.Round;
+import org.quorate.core.join.wire.Presence;
+
+/** Notices after each round if the address or the name that a replica has chosen no longer fits. Thread-safe. */
+final class PlaceCheck {
+    private final OwnPlace place;
+    private final LocalHost host;
+    private final List<InetAddress> formerAddresses;
+    private final boolean mayMove;
+    private final boolean mayRename;
+
+    private volatile boolean hasObjected;
+    private volatile boolean needsDistinctName;
+
+    /** {@code mayMove} and {@code mayRename} are false for what the application has set. */
+    PlaceCheck(OwnPlace place, LocalHost host, boolean mayMove, boolean mayRename) {
+        this.place = place;
+        this.host = host;
+        this.formerAddresses = host.addresses();
+        this.mayMove = mayMove;
+        this.mayRename = mayRename;
+    }
+
+    /** Returns why the replica has to start again. One with quorum is evidently reached, whatever the seeds show. */
+    Optional<ClusterException> after(Round round, List<InetAddress> ofSeeds, Presence own, boolean isQuorate) {
+        needsDistinctName |= mayRename && own.phase() == FormationPhase.EMPTY && hasNamesake(round, own);
+        Optional<String> why = needsDistinctName
+                ? Optional.of("another host has the name " + own.name() + ", so this one uses its whole host name")
+                : mayMove
+                        ? place.whyOutdated(isQuorate ? List.of() : ofSeeds, formerAddresses, host)
+                        : Optional.empty();
+        hasObjected |= why.isPresent();
+        return why.map(text -> new ClusterException(
+                Code.ADDRESS_NOT_LOCAL, text + "; start the replica again", List.of(), true, null));
+    }
+
+    private static boolean hasNamesake(Round round, Presence own) {
+        return round.answers().stream()
+                .anyMatch(each -> each instanceof Answer.Present other
+                        && other.presence().name().equals(own.name())
+                        && !other.presence().join().equals(own.join()));
+    }
+
+    boolean hasObjected() {
+        return hasObjected;
+    }
+
+    boolean needsDistinctName() {
+        return needsDistinctName;
+    }
+}

@@ -1,0 +1,52 @@
+package org.quorate.core.node;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Formation;
+import org.quorate.Progress;
+import org.quorate.core.config.AddressBook;
+import org.quorate.core.config.LocalHost;
+import org.quorate.internal.Durations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The application's wait for its replica, through all attempts to start it. Confined to the thread of the start. */
+final class ReplicaWait {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaWait.class);
+
+    /** Whether an attempt has met another host with the usual name. */
+    boolean needsDistinctName;
+
+    private final Formation formation;
+    private final Consumer<Progress> progress;
+    private final BooleanSupplier isCancelled;
+    private final Optional<String> staleLookups;
+    private final long beganNanos = System.nanoTime();
+    private String reported = "";
+
+    ReplicaWait(Formation formation, LocalHost host, Consumer<Progress> progress, BooleanSupplier isCancelled) {
+        this.formation = formation;
+        this.progress = progress.andThen(formation.progress());
+        this.isCancelled = isCancelled;
+        boolean hasNames = formation.seeds().stream().anyMatch(seed -> !AddressBook.isDigits(seed.host()));
+        staleLookups = hasNames ? host.staleLookups() : Optional.empty();
+        staleLookups.ifPresent(problem -> LOG.warn("{}", problem));
+    }
+
+    /** Reports a new reason, which may be empty at first. Throws if the start is cancelled or its time has run out. */
+    void goOn(String reason) {
+        if (isCancelled.getAsBoolean()) throw new ClusterException(Code.CLOSED, "the start was cancelled");
+        String why =
+                (reason.isEmpty() ? "the first search has no result yet; on a busy machine, allow more time" : reason)
+                        + staleLookups.map(problem -> "; " + problem).orElse("");
+        if (System.nanoTime() - beganNanos >= formation.timeout().toNanos())
+            throw new ClusterException(
+                    Code.TIMEOUT, "no cluster after " + Durations.text(formation.timeout()) + ": " + why);
+        if (reason.isEmpty() || why.equals(reported)) return;
+        reported = why;
+        progress.accept(new Progress(Formation.WAITING, why, 0));
+    }
+}
