@@ -22,6 +22,7 @@ import java.util.StringJoiner;
 import org.quorate.ClusterManager;
 import org.quorate.Member;
 import org.quorate.RequestGroup;
+import org.quorate.SavedText;
 import org.quorate.StoreEntry;
 import org.quorate.Transaction;
 import org.quorate.examples.Instance;
@@ -39,6 +40,7 @@ public final class Firewall {
     private final RequestGroup peers;
     private final Map<String, Long> tried = new HashMap<>();
     private Optional<String> passed = Optional.empty();
+    private long looks;
     private String report = "no rules yet";
 
     private Firewall(ClusterManager node) {
@@ -54,8 +56,17 @@ public final class Firewall {
     /** Takes {@code run} and the arguments of {@link Instance#start}, or a command for the running instance. */
     public static void main(String[] args) throws IOException, InterruptedException {
         if (args.length > 0 && args[0].equals("run")) run(Arrays.copyOfRange(args, 1, args.length));
-        else if (args.length == 2 && args[0].equals("try")) ask("try\n" + Files.readString(Path.of(args[1])));
+        else if (args.length == 2 && args[0].equals("try")) tryFile(Path.of(args[1]));
         else ask(String.join(" ", args));
+    }
+
+    private static void tryFile(Path rules) {
+        try {
+            ask("try\n" + SavedText.read(rules));
+        } catch (IOException unreadable) {
+            System.out.println("refused: " + unreadable);
+            System.exit(1);
+        }
     }
 
     private static void ask(String command) throws IOException {
@@ -83,6 +94,10 @@ public final class Firewall {
     }
 
     private void follow(String name) throws IOException {
+        if (++looks % 10 == 0 && !Nftables.exists()) { // as after 'nft flush ruleset'
+            Nftables.endTrial();
+            tried.remove(RULES);
+        }
         for (String path : List.of(RULES, TRIAL)) {
             StoreEntry rules = node.store().get(path).orElse(null);
             if (rules == null || rules.version() == tried.getOrDefault(path, 0L) || isExpired(rules)) continue;
@@ -141,7 +156,8 @@ public final class Firewall {
             if (command.equals("status")) return status();
             if (!command.startsWith("try\n")) return "refused: the commands are run, try FILE, confirm and status";
             String rules = command.substring("try\n".length());
-            Nftables.chain("candidate", rules); // refuses at once what every node would
+            // refuses at once what every node would
+            if (!Nftables.chain("candidate", rules).contains("add rule")) return "refused: the file has no rule";
             return "trying version " + node.store().put(TRIAL, rules).join().version();
         } catch (IOException | RuntimeException failure) {
             return "refused: " + failure.getMessage();

@@ -10,7 +10,7 @@ final class Nftables {
     static final int TRIAL_SECONDS = 60; // as in TABLE
     /** What could end or hide a part of a command, read a file, or reach another chain or the set with the timeout. */
     private static final Pattern FORBIDDEN =
-            Pattern.compile("[^\\t -~]|[;#\\\\$]|include|define|trial|candidate|confirmed|\\b(meter|flow)\\b");
+            Pattern.compile("[^\\t -~]|[;#\\\\$]|\\b(include|(re|un)?define|trial|candidate|confirmed|meter|flow)\\b");
 
     private static final String TABLE = """
             table inet quorate {
@@ -40,6 +40,15 @@ final class Nftables {
 
     static void confirm(String rules) throws IOException {
         nft("-f", TABLE + chain("confirmed", rules));
+    }
+
+    static boolean exists() {
+        try {
+            nft("-f", "list set inet quorate trial\n");
+            return true;
+        } catch (IOException missing) {
+            return false;
+        }
     }
 
     /** Returns the commands that replace the rules of a chain. No line can do anything else. */

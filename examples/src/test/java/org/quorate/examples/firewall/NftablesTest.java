@@ -40,6 +40,12 @@ class NftablesTest {
     }
 
     @Test
+    void aReservedWordMayBePartOfALongerOne() throws IOException {
+        assertThat(Nftables.chain("c", "accept comment \"industrial, included\""))
+                .contains("industrial");
+    }
+
+    @Test
     void everyKindOfLineEndStartsAnotherRuleOfTheSameChain() throws IOException {
         String rules =
                 "# a comment; { \\\n\naccept\rflush ruleset\r\n\ticmpv6 type { parameter-problem } comment \"{\"";

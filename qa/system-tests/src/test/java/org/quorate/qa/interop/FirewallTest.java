@@ -84,6 +84,10 @@ class FirewallTest {
         assertThat(admits(2, WEB)).as("the confirmed rules apply again").isFalse();
         for (int host : instances.keySet())
             assertThat(nft(host, "list table inet other")).isEqualTo(other);
+
+        assertThat(ask(1, "try\n# only a comment")).isEqualTo("refused: the file has no rule");
+        nft(2, "flush ruleset");
+        await("host 2 has its rules again", () -> nft(2, "list ruleset").contains("tcp dport 22"));
     }
 
     @Test
