@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.agent.EmbeddedAgent;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.console.Console;
 import org.quorate.console.Role;
+import org.quorate.spring.internal.Nodes;
 import org.quorate.spring.internal.SwitchedOn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,11 @@ import org.springframework.context.annotation.Lazy;
 /** The admin socket and the web console, each if its property switches it on. */
 @Configuration(proxyBeanMethods = false)
 final class AdministrationConfiguration {
+    /** After AOT processing, a bean's condition may no longer hold. */
+    private static boolean isWanted(boolean isEnabled, ClusterManager node) {
+        return isEnabled && !Nodes.isMock(node) && !Nodes.isTrainingRun();
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(EmbeddedAgent.class)
     @Conditional(SwitchedOn.AdminSocket.class)
@@ -32,7 +39,10 @@ final class AdministrationConfiguration {
         @Bean
         @Lazy(false)
         @ConditionalOnMissingBean
+        @Nullable
         EmbeddedAgent quorateAdminSocket(ClusterManager node, QuorateProperties properties) {
+            if (!isWanted(properties.adminSocket().enabled(), node) || NodeStart.isDirectoryTaken(properties, node))
+                return null;
             try {
                 return EmbeddedAgent.start(node, Path.of(properties.dataDir().strip()));
             } catch (AdminException failure) {
@@ -50,7 +60,9 @@ final class AdministrationConfiguration {
         @Bean
         @Lazy(false)
         @ConditionalOnMissingBean
+        @Nullable
         Console quorateConsole(ClusterManager node, QuorateProperties all) {
+            if (!isWanted(all.console().enabled(), node)) return null;
             QuorateProperties.Console properties = all.console();
             Console.Builder builder = Console.on(node);
             Integer port = properties.port();

@@ -28,8 +28,11 @@ final class ClusterFailureAnalyzer extends AbstractFailureAnalyzer<ClusterExcept
                 "Check the file of quorate.secret-file or quorate.also-accept-file, or the key file"
                         + " that quorate.corosync-conf names.";
             case DATA_DIR_UNUSABLE, STORAGE_FAILED, ALREADY_IN_CLUSTER, NOT_IN_CLUSTER, WRONG_CLUSTER ->
-                "Check quorate.data-dir. Each instance needs a directory of its own, which stays with one cluster.";
+                String.valueOf(cause.getMessage()).contains("java.io.tmpdir")
+                        ? "Set quorate.data-dir, or let java.io.tmpdir name a writable directory."
+                        : "Check quorate.data-dir. Each instance needs a directory of its own, which stays with one cluster.";
             case CREDENTIAL_REFUSED -> "Give all replicas the same quorate.secret or quorate.secret-file.";
+            case PROVIDER_MISSING -> "Correct the application's dependencies or its Java runtime, as described above.";
             case CONFIGURATION_INVALID -> "Correct the properties quorate.*.";
             default -> cause.isRetryable() ? "Start the application again." : null;
         };

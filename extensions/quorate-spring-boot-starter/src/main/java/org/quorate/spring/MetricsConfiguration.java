@@ -1,8 +1,11 @@
 package org.quorate.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.micrometer.ClusterMetrics;
+import org.quorate.spring.internal.Nodes;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -20,8 +23,19 @@ final class MetricsConfiguration {
     @Lazy(false)
     @ConditionalOnBean(MeterRegistry.class)
     @ConditionalOnMissingBean
+    @Nullable
     ClusterMetrics quorateMetrics(ClusterManager node, BeanFactory beans) {
-        ClusterMetrics metrics = new ClusterMetrics(node);
+        return Nodes.isMock(node) ? null : bound(new ClusterMetrics(node), beans);
+    }
+
+    @Bean
+    @Lazy(false)
+    @ConditionalOnBean(MeterRegistry.class)
+    JobMetrics quorateJobMetrics(RunOnceJobs jobs, BeanFactory beans) {
+        return bound(new JobMetrics(jobs), beans);
+    }
+
+    private static <T extends MeterBinder> T bound(T metrics, BeanFactory beans) {
         if (!beans.containsBean("meterRegistryPostProcessor"))
             beans.getBeanProvider(MeterRegistry.class).ifUnique(metrics::bindTo);
         return metrics;

@@ -14,6 +14,7 @@ import org.quorate.Member;
 import org.quorate.NodeId;
 import org.quorate.ServiceStatus;
 import org.quorate.ServiceStatus.Service;
+import org.quorate.spring.internal.Nodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationListener;
@@ -69,7 +70,7 @@ final class NodeDrain implements ApplicationListener<ContextClosedEvent>, Ordere
     }
 
     private void drain(ClusterManager node) {
-        if (node.whenClosed().isDone()) return;
+        if (Nodes.isMock(node) || node.whenClosed().isDone()) return;
         CompletableFuture<List<String>> drained = node.drain(time);
         try {
             long deadline = System.nanoTime() + time.toNanos();

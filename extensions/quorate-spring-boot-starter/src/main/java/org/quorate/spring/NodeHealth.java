@@ -9,6 +9,7 @@ import org.quorate.ClusterManager;
 import org.quorate.Exclusion;
 import org.quorate.Member;
 import org.quorate.Readiness;
+import org.quorate.spring.internal.Nodes;
 
 /** What a node's state means for health and availability. Never waits. Thread-safe. */
 final class NodeHealth {
@@ -21,6 +22,7 @@ final class NodeHealth {
 
     private final ClusterManager node;
     private final boolean requiresQuorum;
+    private final boolean isMock;
     private final CompletableFuture<Readiness> ready;
     private final CompletableFuture<Void> closed;
     private volatile boolean wasReady;
@@ -28,8 +30,9 @@ final class NodeHealth {
     NodeHealth(ClusterManager node, boolean requiresQuorum) {
         this.node = node;
         this.requiresQuorum = requiresQuorum;
-        this.ready = node.whenReady();
-        this.closed = node.whenClosed();
+        this.isMock = Nodes.isMock(node);
+        this.ready = isMock ? new CompletableFuture<>() : node.whenReady();
+        this.closed = isMock ? new CompletableFuture<>() : node.whenClosed();
     }
 
     /** Calls {@code action}, which must not block, whenever {@link #acceptsTraffic} or {@link #isBroken} may change. */
@@ -41,6 +44,7 @@ final class NodeHealth {
 
     /** Whether the node has been ready once and still runs. Each new membership interrupts its readiness briefly. */
     boolean acceptsTraffic() {
+        if (isMock) return true;
         if (!wasReady && (node.readiness().isReady() || (ready.isDone() && !ready.isCompletedExceptionally())))
             wasReady = true;
         return wasReady && !closed.isDone() && (!requiresQuorum || node.isQuorate());
@@ -52,6 +56,7 @@ final class NodeHealth {
     }
 
     Report report() {
+        if (isMock) return new Report("UNKNOWN", Map.of("message", "the node is a mock"));
         Readiness readiness = node.readiness();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("message", isBroken() ? failure() : readiness.message());

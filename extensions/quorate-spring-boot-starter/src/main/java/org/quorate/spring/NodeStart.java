@@ -10,7 +10,9 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +25,21 @@ import org.quorate.LinkConfig;
 import org.quorate.NodeConfig;
 import org.quorate.StreamOptions;
 import org.quorate.spring.PropertyRules.Mode;
+import org.quorate.spring.internal.Nodes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts the node that the properties describe. */
 final class NodeStart {
     /** Another program can take a free port before the node has bound it. */
     private static final int PORT_ATTEMPTS = 5;
+
+    private static final String LOCAL = "local";
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
+
+    /** The clusters of one that run with a data directory. Spring keeps the contexts of several tests open. */
+    private static final Map<Path, ClusterManager> ALONE_IN = new ConcurrentHashMap<>();
 
     private final QuorateProperties properties;
     private final Mode mode;
@@ -37,16 +49,47 @@ final class NodeStart {
     /** Checks the properties. {@code applicationName} is empty if the application has none. */
     NodeStart(QuorateProperties properties, String applicationName, List<QuorateCustomizer> customizers) {
         this.properties = properties;
-        this.mode = PropertyRules.modeOf(properties);
+        this.mode = Nodes.isTrainingRun() ? Mode.ALONE : PropertyRules.modeOf(properties);
         this.applicationName = applicationName;
         this.customizers = customizers;
     }
 
     /** Blocks until the node is a member of its cluster. */
     ClusterManager run() throws InterruptedException {
+        if (mode != Mode.ALONE || Nodes.isTrainingRun()) return start(properties.dataDir());
+        List<String> ignored = PropertyRules.ignored(properties);
+        if (!ignored.isEmpty())
+            LOG.info(
+                    "quorate.size=1 without seeds is a cluster of this process, which ignores quorate.{}",
+                    String.join(", quorate.", ignored));
+        if (properties.dataDir().isBlank() || ignored.contains("data-dir")) return start("");
+        Path directory = directory(properties);
+        ClusterManager former = ALONE_IN.get(directory);
+        if (former != null && !former.whenClosed().isDone()) {
+            LOG.warn("another context of this JVM uses quorate.data-dir, so this one keeps its store in memory");
+            return start("");
+        }
+        ClusterManager node = start(properties.dataDir());
+        ALONE_IN.put(directory, node);
+        var unused = node.whenClosed().whenComplete((closed, failure) -> ALONE_IN.remove(directory, node));
+        return node;
+    }
+
+    /** Returns whether the data directory is in use by another node than {@code node}, in this JVM. */
+    static boolean isDirectoryTaken(QuorateProperties properties, ClusterManager node) {
+        return !ALONE_IN.getOrDefault(directory(properties), node).equals(node);
+    }
+
+    private static Path directory(QuorateProperties properties) {
+        return checked(
+                "quorate.data-dir",
+                () -> path(properties.dataDir()).toAbsolutePath().normalize());
+    }
+
+    private ClusterManager start(String dataDir) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return await(builder().startAsync());
+                return await(builder(dataDir).startAsync());
             } catch (ClusterException failure) {
                 if (mode != Mode.ALONE || failure.code() != ClusterException.Code.PORT_BUSY || attempt == PORT_ATTEMPTS)
                     throw failure;
@@ -66,14 +109,23 @@ final class NodeStart {
         }
     }
 
-    private ClusterManager.Builder builder() {
+    private ClusterManager.Builder builder(String dataDir) {
         ClusterManager.Builder builder = ClusterManager.builder();
+        // it must contact nobody and leave no files, whatever the properties and customizers say
+        if (Nodes.isTrainingRun()) return builder.config(configOfOne(LOCAL, LOCAL), ClusterKey.generate());
         switch (mode) {
             case REPLICA -> place(builder.formation(formation()));
             case FIXED -> set(builder, "corosync-conf", properties.corosyncConf(), (b, it) -> b.config(path(it)));
-            case ALONE -> builder.config(configOfOne(), ClusterKey.generate());
+            case ALONE ->
+                builder.config(
+                        configOfOne(
+                                named().clusterName(),
+                                properties.nodeName().isBlank()
+                                        ? LOCAL
+                                        : properties.nodeName().strip()),
+                        ClusterKey.generate());
         }
-        set(builder, "data-dir", properties.dataDir(), (b, it) -> b.dataDir(path(it)));
+        set(builder, "data-dir", dataDir, (b, it) -> b.dataDir(path(it)));
         set(builder, "node-name", properties.nodeName(), (b, it) -> b.nodeName(it.strip()));
         set(builder, "lease-time", properties.leaseTime(), ClusterManager.Builder::leaseTime);
         builder.streams(streams());
@@ -116,12 +168,16 @@ final class NodeStart {
         if (!properties.cluster().isBlank())
             return checked(
                     "quorate.cluster", () -> Formation.of(properties.cluster().strip()));
-        if (!applicationName.isBlank())
-            return checked(
-                    "quorate.cluster is not set, and spring.application.name cannot stand in for it",
-                    () -> Formation.of(applicationName.strip()));
-        if (mode == Mode.ALONE) return Formation.of("local");
-        throw invalid("the cluster has no name; set quorate.cluster or spring.application.name");
+        try {
+            return Formation.of(applicationName.strip());
+        } catch (IllegalArgumentException noName) {
+            if (mode == Mode.ALONE) return Formation.of(LOCAL);
+            throw invalid(
+                    applicationName.isBlank()
+                            ? "the cluster has no name; set quorate.cluster or spring.application.name"
+                            : "quorate.cluster is not set, and spring.application.name cannot stand in for it: "
+                                    + noName.getMessage());
+        }
     }
 
     private void place(ClusterManager.Builder builder) {
@@ -134,14 +190,11 @@ final class NodeStart {
     }
 
     /** A fixed list needs no certificates and no search for others, so the node starts at once. */
-    private ClusterConfig configOfOne() {
+    private static ClusterConfig configOfOne(String cluster, String name) {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        String name = properties.nodeName().isBlank()
-                ? "local"
-                : properties.nodeName().strip();
         NodeConfig self = checked("quorate.node-name", () -> NodeConfig.of(1, name, loopback.getHostAddress()));
         try (DatagramSocket free = new DatagramSocket(0, loopback)) {
-            return ClusterConfig.builder(named().clusterName())
+            return ClusterConfig.builder(cluster)
                     .link(LinkConfig.of(0).withPort(free.getLocalPort()))
                     .node(self)
                     .build();

@@ -11,6 +11,12 @@ final class PropertyErrors {
         return new ClusterException(ClusterException.Code.CONFIGURATION_INVALID, message);
     }
 
+    static ClusterException fixedByAot(String property, boolean value) {
+        return invalid(
+                property + " is " + value + ", but was " + !value + " when AOT processing chose the application's"
+                        + " beans; run process-aot with the value that the application runs with. It starts no node");
+    }
+
     /** Runs a setter of the library, and puts the name of the property before its objection. */
     static <T> T checked(String property, Supplier<T> setter) {
         try {

@@ -78,8 +78,24 @@ final class PropertyRules {
      */
     static Mode modeOf(QuorateProperties properties) {
         PropertyRules rules = new PropertyRules(properties);
+        rules.given.keySet().removeAll(ignored(properties));
         rules.checkPlaceholders();
         return rules.mode();
+    }
+
+    /**
+     * Returns the properties that are set but meant for replicas, if a profile has made this a cluster of one. Then the data
+     * directory is that of a replica, too, unless the admin socket needs it.
+     */
+    static List<String> ignored(QuorateProperties properties) {
+        PropertyRules rules = new PropertyRules(properties);
+        if (rules.has("seeds") || rules.has("corosync-conf") || !Objects.equals(properties.size(), 1)) return List.of();
+        List<String> ignored =
+                new ArrayList<>(ONLY_WITH_SEEDS.stream().filter(rules::has).toList());
+        if (!ignored.isEmpty()
+                && rules.has("data-dir")
+                && !properties.adminSocket().enabled()) ignored.add("data-dir");
+        return ignored;
     }
 
     /**
@@ -99,13 +115,23 @@ final class PropertyRules {
                     "quorate.admin-socket.enabled needs quorate.data-dir, where the command line finds the socket");
     }
 
+    /** Fails if a part is switched on although AOT processing has left its bean out, or the other way round for the starter. */
+    static void checkAot(QuorateProperties properties, Predicate<String> hasBeanOfClass) {
+        if (!properties.enabled()) throw PropertyErrors.fixedByAot("quorate.enabled", false);
+        if (properties.console().enabled() && !hasBeanOfClass.test("org.quorate.console.Console"))
+            throw PropertyErrors.fixedByAot("quorate.console.enabled", true);
+        if (properties.adminSocket().enabled() && !hasBeanOfClass.test("org.quorate.agent.EmbeddedAgent"))
+            throw PropertyErrors.fixedByAot("quorate.admin-socket.enabled", true);
+    }
+
     /** Returns the names that nothing reads, except those of system properties and the environment. */
     static List<String> unknown(Binder binder) {
         try {
             binder.bind(
                     "quorate",
                     Bindable.of(QuorateProperties.class),
-                    new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+                    new NoUnboundElementsBindHandler(
+                            new ServiceLinks(BindHandler.DEFAULT, any -> ""), new UnboundElementsSourceFilter()));
             return List.of();
         } catch (BindException failure) {
             // Boot's own report would show the values, and so a secret under a misspelt name
@@ -141,10 +167,6 @@ final class PropertyRules {
             return Mode.REPLICA;
         }
         if (!Objects.equals(properties.size(), 1)) throw invalid(CHOICES);
-        for (String name : ONLY_WITH_SEEDS)
-            if (has(name))
-                throw invalid("quorate." + name + " is for replicas, but quorate.seeds is not set; set the seeds, or"
-                        + " remove quorate." + name + " for a cluster of this process alone");
         return Mode.ALONE;
     }
 

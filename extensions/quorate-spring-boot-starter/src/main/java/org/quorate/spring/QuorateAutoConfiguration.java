@@ -6,17 +6,21 @@ import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
 import org.quorate.LockService;
+import org.quorate.spring.internal.Nodes;
 import org.quorate.spring.internal.SwitchedOn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -47,7 +51,14 @@ public final class QuorateAutoConfiguration {
 
     QuorateAutoConfiguration(
             QuorateProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
-        PropertyRules.checkOptionalParts(properties, name -> ClassUtils.isPresent(name, beans.getBeanClassLoader()));
+        if (Nodes.isTrainingRun()) return;
+        ClassLoader loader = beans.getBeanClassLoader();
+        PropertyRules.checkOptionalParts(properties, name -> ClassUtils.isPresent(name, loader));
+        if (AotDetector.useGeneratedArtifacts())
+            PropertyRules.checkAot(
+                    properties,
+                    name -> beans.getBeanNamesForType(ClassUtils.resolveClassName(name, loader), true, false).length
+                            > 0);
         for (String name : PropertyRules.unknown(Binder.get(environment)))
             LOG.warn("the property {} is unknown and has no effect; check its spelling", name);
     }
@@ -80,6 +91,23 @@ public final class QuorateAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static RunOncePostProcessor quorateRunOnce(ConfigurableListableBeanFactory beans) {
         return new RunOncePostProcessor(beans);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static EarlyProxies quorateEarlyProxies(RunOncePostProcessor runOnce) {
+        return runOnce.earlyProxies;
+    }
+
+    @Bean
+    RunOnceJobs quorateJobs(RunOncePostProcessor runOnce) {
+        return runOnce.jobs;
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor quorateServiceLinks(Environment environment) {
+        return handler -> new ServiceLinks(handler, new PropertySourcesPlaceholdersResolver(environment));
     }
 
     /** Runs last, so that listeners may depend on the node. It also starts the node of a lazy application. */

@@ -26,7 +26,7 @@ import org.springframework.util.unit.DataSize;
  * @param timeout How long the start waits for the cluster. Default: 5m.
  * @param dataDir Directory with the node's state. Required with seeds, unless the replica is disposable.
  * @param nodeName Name of this node. Default: the host name.
- * @param address Address at which the other replicas reach this one. Default: that of the host name.
+ * @param address Address at which the other replicas reach this one. Default: the one that the seeds show.
  * @param port TCP port of this replica, which also uses the next one for UDP. Default: that of the seeds, 5404.
  * @param leaseTime How long this node's locks last when it is cut off. Default: 3.5 token timeouts and one second.
  * @param drainTime How long the shutdown may take to move this instance's services, with their state, to other ones.

@@ -11,6 +11,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -49,7 +50,9 @@ public final class QuorateSecretsAutoConfiguration {
 
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return !secrets(context.getEnvironment()).isEmpty();
+            // AOT processing fixes this condition before the secret is known
+            return SpringProperties.getFlag("spring.aot.processing")
+                    || !secrets(context.getEnvironment()).isEmpty();
         }
     }
 }

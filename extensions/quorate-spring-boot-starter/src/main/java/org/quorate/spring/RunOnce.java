@@ -24,9 +24,10 @@ import java.lang.annotation.Target;
  * off or closed, the thread is interrupted before another instance may start. So runs do not overlap if the method
  * stops when it is interrupted. {@link RunOnceContext} has the lease, for its fencing token.
  *
- * <p>The method needs exactly one {@code Scheduled} that repeats, and has to finish its work before it returns. Neither
+ * <p>The method needs one or more {@code Scheduled} that repeat, and has to finish its work before it returns. Neither
  * it nor its class may be final, and it may be neither private nor static. Otherwise the application fails to start.
- * A call by another bean counts as a tick: if it is skipped, it returns null or zero. A call from within the same bean is not
+ * A call by another bean counts as a tick: if it is skipped, it returns null or zero. If its {@code cron} is {@code "-"},
+ * a call runs it, under the lock. {@link RunOnceJobs} runs a job on demand, or with a schedule that is not constant. A call from within the same bean is not
  * intercepted, and always runs. With {@code quorate.enabled=false},
  * the annotation has no effect.
  */

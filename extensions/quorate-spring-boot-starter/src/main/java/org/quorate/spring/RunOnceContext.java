@@ -7,7 +7,8 @@ import org.quorate.Lease;
 
 /** Describes the run of the {@link RunOnce} method that this thread is in. */
 public final class RunOnceContext {
-    record Run(Lease lease, Instant scheduledTime) {}
+    /** {@code isCall} unless a schedule has made it due. */
+    record Run(Lease lease, Instant scheduledTime, boolean isCall) {}
 
     private static final ThreadLocal<@Nullable Run> CURRENT = new ThreadLocal<>();
 
@@ -44,6 +45,12 @@ public final class RunOnceContext {
             throw new IllegalStateException("this thread is not in a method with @RunOnce, or quorate.enabled is false;"
                     + " RunOnceContext.findLease() works in both cases");
         return run;
+    }
+
+    /** Returns whether this thread runs under that lock because of a call. */
+    static boolean isCallOf(String lock) {
+        Run run = CURRENT.get();
+        return run != null && run.isCall() && run.lease().name().equals(lock);
     }
 
     /** Sets this thread's run, and returns the former one: a job may call another. */

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -20,6 +22,8 @@ import org.quorate.Registration;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
+import org.quorate.spring.JobRecord.Skip;
+import org.quorate.spring.internal.Nodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +42,13 @@ final class RunOnceJob {
     private static final Logger LOG = LoggerFactory.getLogger(RunOnce.class);
     /** A last run that lies further ahead is no ordinary difference of clocks. */
     private static final Duration MAX_SKEW = Duration.ofMinutes(1);
+    /** How long an early tick waits for its instant. */
+    private static final Duration MAX_EARLY = Duration.ofSeconds(5);
+    /** A tick that is earlier still is probably a call by another bean. */
+    private static final Duration MAX_SET_BACK = Duration.ofHours(1);
+
+    private static final long POLL_MILLIS = 50;
+
     /** The cluster cannot decide at present. Any other failure needs an operator, and goes to the scheduler. */
     private static final Set<Code> PASSING =
             EnumSet.of(Code.READ_ONLY, Code.OUTCOME_UNKNOWN, Code.LEASE_LOST, Code.QUEUE_FULL, Code.CLOSED);
@@ -47,10 +58,15 @@ final class RunOnceJob {
     private final Schedule schedule;
     private final Supplier<ClusterManager> node;
     private final InstantSource clock;
-    private final OncePerMinute warnings = new OncePerMinute();
+    private final JobRecord record;
 
     /** Throws an {@link IllegalArgumentException} if the name is invalid. */
     RunOnceJob(String name, Schedule schedule, Supplier<ClusterManager> node, InstantSource clock) {
+        this(name, schedule, node, clock, new JobRecord());
+    }
+
+    RunOnceJob(String name, Schedule schedule, Supplier<ClusterManager> node, InstantSource clock, JobRecord record) {
+        this.record = record;
         if (name.contains("/")) throw new IllegalArgumentException("its name contains a slash");
         this.name = name;
         this.path = "run-once/" + name;
@@ -60,56 +76,101 @@ final class RunOnceJob {
         Transaction unused = Transaction.begin().ifAbsent(path); // checks the path
     }
 
-    /** Returns the result of {@code work}, or null if this tick is skipped. Blocks for up to three store timeouts. */
+    /**
+     * Returns the result of {@code work}, or null if this tick is skipped. Blocks for up to three store timeouts, but not
+     * beyond the loss of quorum.
+     */
     @Nullable
     Object tick(Work work) throws Throwable {
+        // the call within RunOnceJobs.runNow of the same name already has the lock
+        if (RunOnceContext.isCallOf(path)) return work.run();
         Optional<RunOnceContext.Run> run = claim();
         if (run.isEmpty()) return null;
         try (Lease lease = run.get().lease()) {
             LOG.debug("running {} for {}, fencing token {}", name, run.get().scheduledTime(), lease.fencingToken());
+            record.runs.increment();
             try {
                 return perform(run.get(), work);
+            } catch (Throwable failure) {
+                record.failures.increment();
+                throw failure;
             } finally {
                 if (schedule.countsFromEnd()) recordEnd(lease);
             }
         }
     }
 
-    /** Returns a run that is recorded and whose lease is held, or nothing. */
+    /** Returns a run whose lease is held, or nothing. One that is scheduled is recorded. */
     private Optional<RunOnceContext.Run> claim() {
         ClusterManager cluster = node.get();
+        if (Nodes.isMock(cluster)) return skip(Skip.NO_QUORUM, "the node is a mock");
         // a request would hold up the scheduler's thread until its timeout
         if (!cluster.isQuorate())
-            return skipWithWarning("no quorum: " + cluster.quorum().message());
-        // the local replica can only be behind, so most late ticks end here without a message
-        if (due(cluster.store().snapshot(), clock.instant()).isEmpty()) return skip("not due");
+            return skipWithWarning(
+                    Skip.NO_QUORUM, "no quorum: " + cluster.quorum().message());
+        boolean isCall = schedule instanceof Schedule.Never;
         Optional<Lease> lease = Optional.empty();
         Optional<RunOnceContext.Run> run = Optional.empty();
         try {
+            if (!isCall && !awaitDue(cluster)) return skip(Skip.NOT_DUE, "not due");
             lease = await(cluster.locks().tryAcquire(path, LockOptions.DEFAULT));
-            if (lease.isEmpty()) return skip("running elsewhere");
-            StoreSnapshot latest = await(cluster.store().latest());
-            Instant now = clock.instant();
-            Optional<Instant> due = due(latest, now);
-            if (due.isEmpty()) return skip("not due");
-            record(lease.get(), now);
-            if (!lease.get().isValid()) return skipWithWarning("undecided: the lease has ended");
-            run = Optional.of(new RunOnceContext.Run(lease.get(), due.get()));
+            if (lease.isEmpty()) return skip(Skip.RUNNING, "running elsewhere");
+            Instant instant = clock.instant();
+            if (!isCall) {
+                StoreSnapshot latest = await(cluster.store().latest());
+                Instant now = clock.instant();
+                Optional<Instant> due = due(latest, now);
+                if (due.isEmpty()) return skip(Skip.NOT_DUE, "not due");
+                record(lease.get(), now);
+                instant = due.get();
+            }
+            if (!lease.get().isValid()) return skipWithWarning(Skip.UNDECIDED, "undecided: the lease has ended");
+            run = Optional.of(new RunOnceContext.Run(lease.get(), instant, isCall));
             return run;
         } catch (ClusterException failure) {
-            if (!PASSING.contains(failure.code())) throw failure;
-            return skipWithWarning("undecided: " + failure.getMessage());
+            if (!PASSING.contains(failure.code())) {
+                record.failures.increment();
+                throw failure;
+            }
+            return skipWithWarning(
+                    cluster.isQuorate() ? Skip.UNDECIDED : Skip.NO_QUORUM, "undecided: " + failure.getMessage());
         } catch (InterruptedException shutdown) {
             Thread.currentThread().interrupt();
-            return skip("undecided: the thread was interrupted");
+            return skip(Skip.UNDECIDED, "undecided: the thread was interrupted");
         } finally {
             if (run.isEmpty()) lease.ifPresent(Lease::close);
         }
     }
 
+    /**
+     * Asks the local replica, which can only be behind, so most late ticks end here without a message. After the clock
+     * was set back, the scheduler fires early and not again, so such a tick waits for its instant.
+     */
+    private boolean awaitDue(ClusterManager cluster) throws InterruptedException {
+        Instant now = clock.instant();
+        if (due(cluster.store().snapshot(), now).isPresent()) return true;
+        Duration early = schedule.earlyBy(now).orElse(null);
+        if (early == null) return false;
+        if (early.compareTo(MAX_EARLY) > 0) {
+            if (early.compareTo(MAX_SET_BACK) <= 0 && record.mayWarn())
+                LOG.warn(
+                        "skipped {}: this tick is {} s early. If the clock was set back, this instance misses that run",
+                        name,
+                        early.toSeconds());
+            return false;
+        }
+        TimeUnit.NANOSECONDS.sleep(early.toNanos());
+        return due(cluster.store().snapshot(), clock.instant()).isPresent();
+    }
+
+    /** Returns when the last scheduled run began anywhere in the cluster, as far as this node knows. */
+    Optional<Instant> lastRun() {
+        return node.get().store().get(path).map(this::lastRun);
+    }
+
     private Optional<Instant> due(StoreSnapshot snapshot, Instant now) {
         Optional<Instant> last = snapshot.get(path).map(this::lastRun);
-        if (last.isPresent() && last.get().isAfter(now.plus(MAX_SKEW)) && warnings.permits())
+        if (last.isPresent() && last.get().isAfter(now.plus(MAX_SKEW)) && record.mayWarn())
             LOG.warn(
                     "the last run of {} is recorded for {}, but this clock shows {}; the job does not run here before"
                             + " that. Correct the wrong clock; if it was another, delete {} from the store",
@@ -162,20 +223,29 @@ final class RunOnceJob {
         }
     }
 
-    private <T> Optional<T> skip(String reason) {
+    private <T> Optional<T> skip(Skip kind, String reason) {
+        record.skipped(kind);
         LOG.debug("skipped {}: {}", name, reason);
         return Optional.empty();
     }
 
-    private <T> Optional<T> skipWithWarning(String reason) {
-        if (!warnings.permits()) return skip(reason);
-        LOG.warn("skipped {}: {}", name, reason);
-        return Optional.empty();
+    private <T> Optional<T> skipWithWarning(Skip kind, String reason) {
+        if (record.mayWarn()) LOG.warn("skipped {}: {}", name, reason);
+        return skip(kind, reason);
     }
 
-    private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+    /** The scheduler's thread has other tasks, so the wait ends with the quorum. */
+    private <T> T await(CompletableFuture<T> future) throws InterruptedException {
         try {
-            return future.get();
+            while (true) {
+                try {
+                    return future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                } catch (TimeoutException notYet) {
+                    if (!node.get().isQuorate() && future.cancel(false))
+                        throw new ClusterException(
+                                Code.READ_ONLY, node.get().quorum().message());
+                }
+            }
         } catch (InterruptedException shutdown) {
             future.cancel(false);
             throw shutdown;
@@ -203,19 +273,6 @@ final class RunOnceJob {
         synchronized void end() {
             isRunning = false;
             if (hasInterrupted) Thread.interrupted();
-        }
-    }
-
-    private static final class OncePerMinute {
-        private static final long NANOS = Duration.ofMinutes(1).toNanos();
-
-        private long lastNanos = System.nanoTime() - NANOS;
-
-        synchronized boolean permits() {
-            long now = System.nanoTime();
-            if (now - lastNanos < NANOS) return false;
-            lastNanos = now;
-            return true;
         }
     }
 }

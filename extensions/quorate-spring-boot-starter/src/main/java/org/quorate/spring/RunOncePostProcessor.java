@@ -3,17 +3,16 @@ package org.quorate.spring;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
@@ -25,37 +24,39 @@ import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Puts a {@link RunOnceJob} before each method with {@link RunOnce}, and refuses the methods for which that would not
  * work: they would run on every instance.
  */
-final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
+final class RunOncePostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
     private static final Logger LOG = LoggerFactory.getLogger(RunOnce.class);
+
+    final RunOnceJobs jobs;
+    final EarlyProxies earlyProxies = new EarlyProxies();
 
     private final EmbeddedValueResolver resolver;
     private final BooleanSupplier isSchedulingEnabled;
-    private final Supplier<ClusterManager> node;
     /** The bean and method of each job's name. */
     private final Map<String, String> owners = new ConcurrentHashMap<>();
 
     RunOncePostProcessor(ConfigurableListableBeanFactory beans) {
         this.resolver = new EmbeddedValueResolver(beans);
         this.isSchedulingEnabled =
-                () -> beans.containsLocalBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
-        this.node = SingletonSupplier.of(() -> beans.getBean(ClusterManager.class))::obtain;
+                () -> beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
+        this.jobs = new RunOnceJobs(SingletonSupplier.of(() -> beans.getBean(ClusterManager.class))::obtain);
     }
 
     /**
@@ -69,34 +70,48 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
+        return earlyProxies
+                .take(beanName, bean)
+                .orElseGet(() -> advised(bean, beanName).orElse(bean));
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String beanName) {
+        Optional<Object> proxy = advised(bean, beanName);
+        proxy.ifPresent(early -> earlyProxies.add(beanName, early));
+        return proxy.orElse(bean);
+    }
+
+    /** Returns a proxy with the jobs; empty if the bean has none. */
+    private Optional<Object> advised(Object bean, String beanName) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         if (bean instanceof AopInfrastructureBean || !AnnotationUtils.isCandidateClass(type, RunOnce.class))
-            return bean;
-        Map<Method, RunOnceJob> jobs = new HashMap<>();
+            return Optional.empty();
+        Map<Method, RunOnceJob> byMethod = new HashMap<>();
         // the search may yield a bridge method, and a call resolves to the method behind it
         MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<RunOnce>)
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class))
-                .forEach((method, annotation) -> jobs.put(
+                .forEach((method, annotation) -> byMethod.put(
                         AopUtils.getMostSpecificMethod(method, type), job(beanName, type, method, annotation)));
-        if (jobs.isEmpty()) return bean;
+        if (byMethod.isEmpty()) return Optional.empty();
         if (!isSchedulingEnabled.getAsBoolean())
             LOG.warn(
                     "nothing schedules the @RunOnce methods of {}; add @EnableScheduling to the application", beanName);
 
         MethodInterceptor advice = call -> {
-            RunOnceJob job = jobs.get(AopUtils.getMostSpecificMethod(call.getMethod(), type));
+            RunOnceJob job = byMethod.get(AopUtils.getMostSpecificMethod(call.getMethod(), type));
             return job == null
                     ? call.proceed()
                     : orZero(job.tick(call::proceed), call.getMethod().getReturnType());
         };
         if (bean instanceof Advised proxy && !proxy.isFrozen()) {
             proxy.addAdvice(0, advice);
-            return bean;
+            return Optional.of(bean);
         }
         ProxyFactory factory = new ProxyFactory(bean);
         factory.setProxyTargetClass(true);
         factory.addAdvice(advice);
-        return factory.getProxy(type.getClassLoader());
+        return Optional.of(factory.getProxy(type.getClassLoader()));
     }
 
     private RunOnceJob job(String beanName, Class<?> type, Method method, RunOnce annotation) {
@@ -106,15 +121,20 @@ final class RunOncePostProcessor implements BeanPostProcessor, Ordered {
             checkIsSynchronous(method);
             Set<Scheduled> scheduled =
                     AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
-            if (scheduled.size() != 1)
-                throw new IllegalArgumentException("it needs exactly one @Scheduled, but has " + scheduled.size());
+            if (scheduled.isEmpty())
+                throw new IllegalArgumentException(
+                        "it needs a @Scheduled, but has none; without one, call RunOnceJobs");
             String name = annotation.value().isEmpty() ? owner : resolve(annotation.value());
-            RunOnceJob job = new RunOnceJob(
-                    name, Schedule.of(scheduled.iterator().next(), this::resolve), node, Clock.systemUTC());
+            RunOnceJob job = jobs.job(
+                    name,
+                    Schedule.anyOf(scheduled.stream()
+                            .map(each -> Schedule.of(each, this::resolve))
+                            .toList()));
             String other = owners.putIfAbsent(name, owner);
             if (other != null && !other.equals(owner))
                 throw new IllegalArgumentException(
-                        other + " has the name \"" + name + "\", too, and only one of them would run; rename one");
+                        other + " has the name \"" + name
+                                + "\", too, and only one of them would run; rename one. For a job of each tenant, call RunOnceJobs.runIfDue with a name for each");
             return job;
         } catch (IllegalArgumentException refused) {
             throw new ClusterException(

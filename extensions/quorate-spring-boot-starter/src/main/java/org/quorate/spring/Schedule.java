@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -29,6 +30,18 @@ sealed interface Schedule {
     /** Whether the interval counts from the end of a run. */
     default boolean countsFromEnd() {
         return false;
+    }
+
+    /** Returns how long it is from {@code now} to the next instant of a cron, if that is nearer than the last one. */
+    default Optional<Duration> earlyBy(Instant now) {
+        return Optional.empty();
+    }
+
+    /** Returns a schedule that is due whenever one of these is. */
+    static Schedule anyOf(List<Schedule> all) {
+        List<Schedule> active =
+                all.stream().filter(each -> !(each instanceof Never)).toList();
+        return active.isEmpty() ? new Never() : active.size() == 1 ? active.get(0) : new Any(active);
     }
 
     /** Returns what to record for a run at {@code now}. */
@@ -83,6 +96,14 @@ sealed interface Schedule {
             return latestUpTo(mark(now)).filter(instant -> last.isEmpty() || instant.isAfter(last.get()));
         }
 
+        @Override
+        public Optional<Duration> earlyBy(Instant now) {
+            Optional<Duration> late = latestUpTo(mark(now)).map(last -> Duration.between(last, now));
+            return Optional.ofNullable(expression.next(mark(now).atZone(zone)))
+                    .map(next -> Duration.between(now, next))
+                    .filter(early -> late.isEmpty() || early.compareTo(late.get()) < 0);
+        }
+
         /** An expression tells only its next instant, so this looks further and further back. */
         private Optional<Instant> latestUpTo(Instant limit) {
             for (long back = 1; back <= MAX_SECONDS_BACK; back *= 2) {
@@ -107,7 +128,25 @@ sealed interface Schedule {
         }
     }
 
-    /** A cron that is switched off. */
+    /** Several triggers of one method, with one last run. Instants that coincide run once. */
+    record Any(List<Schedule> parts) implements Schedule {
+        @Override
+        public Optional<Instant> due(Optional<Instant> last, Instant now) {
+            return parts.stream().flatMap(each -> each.due(last, now).stream()).max(Comparator.naturalOrder());
+        }
+
+        @Override
+        public boolean countsFromEnd() {
+            return parts.stream().anyMatch(Schedule::countsFromEnd);
+        }
+
+        @Override
+        public Optional<Duration> earlyBy(Instant now) {
+            return parts.stream().flatMap(each -> each.earlyBy(now).stream()).min(Comparator.naturalOrder());
+        }
+    }
+
+    /** No trigger, as with a cron that is switched off. Only a call runs the job. */
     record Never() implements Schedule {
         @Override
         public Optional<Instant> due(Optional<Instant> last, Instant now) {

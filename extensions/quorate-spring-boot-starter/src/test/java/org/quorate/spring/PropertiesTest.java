@@ -31,8 +31,6 @@ class PropertiesTest {
     @CsvSource(delimiter = '|', textBlock = """
             enabled=true                                | quorate.seeds is not set
             size=3                                      | quorate.size=1
-            size=1 secret=SECRET                        | quorate.secret is for replicas
-            size=1 join-only=true                       | quorate.join-only is for replicas
             size=1 cluster=no_good                      | quorate.cluster: the cluster name "no_good" is invalid
             REPLICA node-name=no_good!                  | quorate.node-name
             size=1 lease-time=-1s                       | quorate.lease-time
@@ -78,7 +76,8 @@ class PropertiesTest {
 
     @Test
     void refusesAnApplicationNameThatIsNoClusterName() {
-        assertThat(failureOf(Applications.with("quorate.size=1", "spring.application.name=order-management-service")))
+        assertThat(failureOf(Applications.with(prefixed("REPLICA cluster="))
+                        .withPropertyValues("spring.application.name=order-management-service")))
                 .contains("quorate.cluster is not set", "order-management-service", "1 to 15 letters");
     }
 

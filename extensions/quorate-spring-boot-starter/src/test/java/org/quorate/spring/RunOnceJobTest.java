@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.spring.Applications.patiently;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -77,6 +78,25 @@ class RunOnceJobTest {
             assertThat(runs).isEqualTo(1);
             awaitRelease();
         }
+    }
+
+    @Test
+    void aTickThatIsEarlyWaitsForItsInstant() throws Throwable {
+        assertThat(job(1, EACH_SECOND).tick(REPORT)).isEqualTo(START);
+        awaitRelease();
+        Duration back = Duration.between(Instant.now(), START.plusMillis(600));
+        RunOnceJob early =
+                new RunOnceJob(name, EACH_SECOND, () -> cluster.node(1), Clock.offset(Clock.systemUTC(), back));
+        assertThat((Instant) early.tick(REPORT)).isAfterOrEqualTo(START.plusSeconds(1));
+    }
+
+    @Test
+    void aTickThatIsCutOffEndsWithTheQuorum() throws Throwable {
+        JobRecord record = new JobRecord();
+        cluster.partition(3);
+        assertThat(new RunOnceJob(name, EACH_SECOND, () -> cluster.node(3), () -> now, record).tick(REPORT))
+                .isNull();
+        assertThat(record.skips.get(JobRecord.Skip.NO_QUORUM).sum()).isOne();
     }
 
     @Test

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.spring.Applications.patiently;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.StoreEntry;
 import org.quorate.testing.TestCluster;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -214,6 +221,85 @@ class RunOnceTest {
         assertThat(runs.all).containsExactly("run-once/advised.run");
     }
 
+    static class Report {
+        @Scheduled(cron = "-")
+        @RunOnce("off")
+        int off() {
+            return 7;
+        }
+
+        @Scheduled(cron = "0 0 8 * * MON-FRI")
+        @Scheduled(cron = "0 0 10 * * SAT,SUN")
+        @RunOnce("twice")
+        int twice() {
+            return 8;
+        }
+    }
+
+    @Test
+    void aJobRunsOnDemandAndWithSeveralSchedulesAndIsCounted() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        on(1, Report.class).withBean(MeterRegistry.class, () -> meters).run(context -> {
+            Report report = context.getBean(Report.class);
+            RunOnceJobs jobs = context.getBean(RunOnceJobs.class);
+            assertThat(List.of(report.off(), report.off(), report.twice())).containsExactly(7, 7, 8);
+            assertThat(jobs.runNow("twice", () -> runs.all.add(report.twice()))).isTrue();
+            assertThat(runs.all).containsExactly(8);
+
+            Duration day = Duration.ofDays(1);
+            assertThatThrownBy(() -> jobs.runIfDue("tenant", day, () -> jobs.runNow("a/b", () -> {})))
+                    .hasMessageContaining("slash");
+            assertThat(jobs.runIfDue("tenant", day, () -> {})).isFalse();
+            assertThat(Stream.of("runs", "failures", "skips")
+                            .map(kind -> meters.get("quorate.jobs." + kind)
+                                    .tag("name", "tenant")
+                                    .functionCounters())
+                            .map(all -> all.stream()
+                                    .mapToDouble(FunctionCounter::count)
+                                    .sum()))
+                    .containsExactly(1.0, 1.0, 1.0);
+            assertThat(meters.get("quorate.jobs.last.run")
+                            .tag("name", "tenant")
+                            .gauge()
+                            .value())
+                    .isPositive();
+        });
+    }
+
+    @EnableScheduling
+    static class Billing {
+        @Autowired
+        Mailer mailer;
+
+        @Autowired
+        Runs runs;
+
+        @Scheduled(fixedRate = 100)
+        @RunOnce("cycle")
+        void run() {
+            runs.all.add(RunOnceContext.findLease().isPresent());
+        }
+    }
+
+    static class Mailer {
+        @Autowired
+        Billing billing;
+    }
+
+    @Test
+    void inACycleAllBeansAndTheSchedulerGetTheProxy() {
+        on(1, Billing.class)
+                .withBean(Mailer.class)
+                .withAllowCircularReferences(true)
+                .run(context -> {
+                    assertThat(context.getBean(Mailer.class).billing)
+                            .isSameAs(context.getBean(Billing.class))
+                            .matches(AopUtils::isAopProxy);
+                    patiently().until(() -> !runs.all.isEmpty());
+                });
+        assertThat(runs.all).containsOnly(true);
+    }
+
     @EnableScheduling
     @EnableAsync(proxyTargetClass = true)
     static class Aside {
@@ -238,8 +324,7 @@ class RunOnceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Unscheduled | exactly one @Scheduled, but has 0
-            Twice       | exactly one @Scheduled, but has 2
+            Unscheduled | a @Scheduled, but has none
             OneTime     | exactly one of cron, fixedRate and fixedDelay
             Reactive    | returns a Mono
             Later       | returns a CompletableFuture
@@ -257,13 +342,6 @@ class RunOnceTest {
     }
 
     static class Unscheduled {
-        @RunOnce("a")
-        void run() {}
-    }
-
-    static class Twice {
-        @Scheduled(fixedRate = 1000)
-        @Scheduled(cron = "@daily")
         @RunOnce("a")
         void run() {}
     }

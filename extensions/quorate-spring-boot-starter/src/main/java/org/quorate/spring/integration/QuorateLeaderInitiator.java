@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterManager;
 import org.quorate.Transaction;
+import org.quorate.spring.internal.Nodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
@@ -96,7 +97,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     }
 
     private void campaign() {
-        if (!isRunning || !isRefreshed) return;
+        if (!isRunning || !isRefreshed || Nodes.isMock(node)) return;
         for (Role role : roles.values()) {
             if (role.campaign != null) continue;
             RoleCampaign campaign =

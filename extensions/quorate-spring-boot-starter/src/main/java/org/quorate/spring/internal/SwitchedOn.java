@@ -29,6 +29,18 @@ public abstract class SwitchedOn extends SpringBootCondition {
         }
     }
 
+    /** Matches if the starter is off. */
+    public static final class NoStarter extends SwitchedOn {
+        NoStarter() {
+            super("quorate.enabled", true);
+        }
+
+        @Override
+        boolean matches(boolean isOn) {
+            return !isOn;
+        }
+    }
+
     private final String property;
     private final boolean byDefault;
 
@@ -42,6 +54,10 @@ public abstract class SwitchedOn extends SpringBootCondition {
         boolean isOn = Binder.get(context.getEnvironment())
                 .bind(property, Boolean.class)
                 .orElse(byDefault);
-        return new ConditionOutcome(isOn, property + " is " + isOn);
+        return new ConditionOutcome(matches(isOn), property + " is " + isOn);
+    }
+
+    boolean matches(boolean isOn) {
+        return isOn;
     }
 }

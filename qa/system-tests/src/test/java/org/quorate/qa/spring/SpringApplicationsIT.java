@@ -29,10 +29,11 @@ class SpringApplicationsIT {
     }
 
     @Test
-    void theLibraryAloneFormsAClusterAndWritesOnTheOldestBoot() throws Exception {
+    void theLibraryFormsAClusterAndWritesOnTheOldestBootBesideSpringCloud() throws Exception {
         Path jar = Application.core(project).build();
         assertThat(Application.libraries(jar))
-                .contains("spring-boot-3.3.0.jar", "netty-transport-4.1.110.Final.jar", "sqlite-jdbc-3.45.3.0.jar");
+                .contains("spring-boot-3.3.0.jar", "netty-transport-4.1.110.Final.jar", "sqlite-jdbc-3.45.3.0.jar")
+                .contains("spring-cloud-context-4.1.3.jar", "bcprov-jdk18on-1.78.jar");
 
         try (Instances instances = new Instances(jar, folder)) {
             for (String name : NAMES) instances.start(name);

@@ -189,6 +189,16 @@ abstract class StarterScenario {
             assertThat(instances.log(name)).contains("Started Invoices").doesNotContain(instances.secret);
     }
 
+    /** The compiler copies constants of Spring, which a check of the linkage cannot see. Cuts cause skipped jobs. */
+    @Test
+    @Order(5)
+    void theStarterWarnsOfNothingElse() {
+        for (String name : NAMES)
+            assertThat(instances.log(name).lines())
+                    .filteredOn(line -> line.matches(".*WARN.* o(rg)?\\.q(uorate)?\\.s(pring)?\\.[A-Z].*"))
+                    .allMatch(line -> line.matches(".*: (skipped|interrupted|the end of) .*"));
+    }
+
     @Test
     @Order(6)
     void sigtermEndsAnInstanceThatWaitsForTheOthers() {

@@ -1,0 +1,32 @@
+package org.quorate.spring;
+
+import org.quorate.spring.internal.Nodes;
+import org.quorate.spring.internal.SwitchedOn;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/**
+ * Applies if {@code quorate.enabled} is false, and provides a {@link RunOnceJobs} whose jobs just run. AOT processing
+ * fixes that condition, so this fails the start if the property has another value now.
+ *
+ * <p>Applications use only the name of this class, to order or exclude it.
+ */
+@AutoConfiguration
+@Conditional(SwitchedOn.NoStarter.class)
+@Lazy(false)
+public final class QuorateDisabledAutoConfiguration {
+    QuorateDisabledAutoConfiguration(Environment environment) {
+        boolean isEnabled =
+                Binder.get(environment).bind("quorate.enabled", Boolean.class).orElse(true);
+        if (isEnabled && !Nodes.isTrainingRun()) throw PropertyErrors.fixedByAot("quorate.enabled", true);
+    }
+
+    @Bean
+    RunOnceJobs quorateJobs() {
+        return RunOnceJobs.withoutCluster();
+    }
+}
