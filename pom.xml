@@ -39,14 +39,15 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
     <slf4j.version>2.0.20</slf4j.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- 4.2.20 and 4.2.21 keep class loaders alive: see docs/dependencies.md -->
+    <netty.version>4.2.19.Final</netty.version>
     <jackson.version>2.21.8</jackson.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <lz4.version>1.13.0</lz4.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
+    <zstd.version>1.6.0-1</zstd.version>
     <xz.version>1.12</xz.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <micrometer.version>1.18.0</micrometer.version>

@@ -74,6 +74,6 @@ final class CertificateDraft {
         return MessageDigest.getInstance("SHA-1")
                 .digest(SubjectPublicKeyInfo.getInstance(key.getEncoded())
                         .getPublicKeyData()
-                        .getBytes());
+                        .getOctets());
     }
 }
