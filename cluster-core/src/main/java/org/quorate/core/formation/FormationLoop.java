@@ -17,6 +17,7 @@ import org.quorate.core.formation.engine.FormationEffect;
 import org.quorate.core.formation.engine.FormationEngine;
 import org.quorate.core.formation.engine.FormationInput;
 import org.quorate.core.formation.engine.Task;
+import org.quorate.core.pki.LibraryProblem;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
@@ -99,7 +100,8 @@ public final class FormationLoop {
     /** Returns a failure as a phrase for users. */
     public static String messageOf(Throwable failure) {
         if (failure instanceof IOException disk) return FileProblem.withFile(disk);
-        return failure instanceof ClusterException ? String.valueOf(failure.getMessage()) : failure.toString();
+        if (failure instanceof ClusterException) return String.valueOf(failure.getMessage());
+        return LibraryProblem.of(failure).map(Throwable::getMessage).orElseGet(failure::toString);
     }
 
     /** Makes {@link #run} return. */

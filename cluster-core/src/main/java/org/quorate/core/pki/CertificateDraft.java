@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
+import org.bouncycastle.asn1.ASN1BitString;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Object;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -71,9 +73,12 @@ final class CertificateDraft {
 
     /** Returns the usual identifier of a key. It only helps to find a certificate, so SHA-1 is enough. */
     static byte[] idOf(PublicKey key) throws GeneralSecurityException {
-        return MessageDigest.getInstance("SHA-1")
-                .digest(SubjectPublicKeyInfo.getInstance(key.getEncoded())
-                        .getPublicKeyData()
-                        .getOctets());
+        return MessageDigest.getInstance("SHA-1").digest(lastBits(SubjectPublicKeyInfo.getInstance(key.getEncoded())));
+    }
+
+    /** Returns the bit string at the end of a structure. Its getters have other types in bc-fips than in bcprov. */
+    static byte[] lastBits(ASN1Object structure) {
+        ASN1Sequence parts = (ASN1Sequence) structure.toASN1Primitive();
+        return ((ASN1BitString) parts.getObjectAt(parts.size() - 1)).getOctets();
     }
 }

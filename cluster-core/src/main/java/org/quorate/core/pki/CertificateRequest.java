@@ -83,7 +83,7 @@ public final class CertificateRequest {
         }
         signature.initVerify(key);
         signature.update(request.getCertificationRequestInfo().getEncoded(ASN1Encoding.DER));
-        return signature.verify(request.getSignature().getOctets());
+        return signature.verify(CertificateDraft.lastBits(request));
     }
 
     /**
