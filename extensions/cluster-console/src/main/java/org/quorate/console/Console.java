@@ -185,6 +185,7 @@ public final class Console implements AutoCloseable {
             Console console = new Console(this, server, "/", () -> {
                 threads.shutdownNow();
                 server.stop(0);
+                server.stop(0); // closes a connection that the server accepted while it stopped
             });
             // The server's thread is a daemon if the one that starts it is.
             if (isDaemon)
