@@ -23,6 +23,7 @@ import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.pki.Signatures;
 import org.quorate.core.system.FileProblem;
 
 /**
@@ -32,16 +33,19 @@ import org.quorate.core.system.FileProblem;
  */
 public final class CertificateUpdate {
     private final Path directory;
-    private final NodeDirectory files;
+    private final DataDirectory data;
+    private final NodeCertificates files;
     private final LocalHost host;
     private final Clock clock;
-    private final SecureRandom random = new SecureRandom();
+    private final SecureRandom random;
 
-    private CertificateUpdate(Path directory, LocalHost host, Clock clock) {
-        this.directory = directory;
-        this.files = NodeDirectory.at(directory);
+    private CertificateUpdate(DataDirectory data, LocalHost host) {
+        this.data = data;
+        this.directory = data.path();
+        this.files = data.certificates();
         this.host = host;
-        this.clock = clock;
+        this.clock = data.clock();
+        this.random = data.random();
     }
 
     /**
@@ -65,9 +69,9 @@ public final class CertificateUpdate {
      * @param force whether to renew a valid certificate, too
      * @throws ClusterException if the directory contains no cluster, this node cannot sign, or the disk fails
      */
-    public static Result run(Path directory, boolean force, LocalHost host, Clock clock) {
+    public static Result run(DataDirectory directory, boolean force, LocalHost host) {
         try {
-            return new CertificateUpdate(directory, host, clock).run(force);
+            return new CertificateUpdate(directory, host).run(force);
         } catch (IOException refused) {
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
@@ -78,12 +82,12 @@ public final class CertificateUpdate {
     }
 
     private Result run(boolean force) throws IOException {
-        files.checkInCluster();
-        CorosyncConf conf = ConfFile.read(files.confFile());
+        data.checkInCluster();
+        CorosyncConf conf = ConfFile.read(data.confFile());
         ClusterConfig config = conf.toClusterConfig();
         Optional<X509Certificate> present = present();
         NodeConfig self = self(conf, config, present);
-        ClusterFiles written = new ClusterFiles(directory, HostDisk.of(directory));
+        ClusterFiles written = new ClusterFiles(directory, data.disk());
         boolean missing = !isThere(NodeFiles.CA_KEY) || !isThere(NodeFiles.CA_CERTIFICATE);
         boolean newAuthority = missing || authority().unfit(clock.instant()).isPresent();
         if (newAuthority && config.nodes().size() > 1 && (missing || !force)) throw authorityProblem(config, missing);
@@ -100,14 +104,14 @@ public final class CertificateUpdate {
         try {
             X509Certificate own = files.certificate(NodeFiles.NODE_CERTIFICATE);
             PrivateKey key = files.key(NodeFiles.NODE_KEY);
-            return NodeDirectory.belong(own.getPublicKey(), key) ? Optional.of(own) : Optional.empty();
+            return Signatures.belong(own.getPublicKey(), key) ? Optional.of(own) : Optional.empty();
         } catch (ClusterException damaged) {
             return Optional.empty();
         }
     }
 
     private NodeConfig self(CorosyncConf conf, ClusterConfig config, Optional<X509Certificate> present) {
-        NodeId id = present.isPresent() ? files.self(conf, host) : conf.localNode(host);
+        NodeId id = present.isPresent() ? data.self(conf, host) : conf.localNode(host);
         NodeConfig self = config.node(id).orElseThrow();
         NameRule.NODE.checked(self.name());
         return self;
@@ -116,7 +120,7 @@ public final class CertificateUpdate {
     private CertificateAuthority authority() {
         X509Certificate certificate = files.certificate(NodeFiles.CA_CERTIFICATE);
         PrivateKey key = files.key(NodeFiles.CA_KEY);
-        if (!NodeDirectory.belong(certificate.getPublicKey(), key))
+        if (!Signatures.belong(certificate.getPublicKey(), key))
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
                     directory.resolve(NodeFiles.CA_CERTIFICATE) + " does not match the key " + NodeFiles.CA_KEY
@@ -146,7 +150,7 @@ public final class CertificateUpdate {
     }
 
     private boolean isGood(X509Certificate own, CertificateAuthority authority) {
-        return NodeDirectory.isSignedBy(own, authority.certificate())
+        return Signatures.isSignedBy(own, authority.certificate())
                 && own.getNotAfter().toInstant().isAfter(clock.instant().plus(Identity.LAST_DAYS));
     }
 

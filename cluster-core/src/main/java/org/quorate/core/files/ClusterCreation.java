@@ -33,6 +33,7 @@ import org.quorate.core.system.FileProblem;
  * refused instead of used, and names are resolved once.
  */
 public final class ClusterCreation {
+    private final DataDirectory present;
     private final Path directory;
     private final LocalHost host;
     private final Clock clock;
@@ -42,13 +43,13 @@ public final class ClusterCreation {
     private final ClusterFiles clusterFiles;
     private final Consumer<String> progress;
 
-    ClusterCreation(
-            Path directory, LocalHost host, Clock clock, SecureRandom random, Disk disk, Consumer<String> progress) {
-        this.directory = directory;
+    private ClusterCreation(DataDirectory present, LocalHost host, Consumer<String> progress) {
+        this.present = present;
+        this.directory = present.path();
         this.host = host;
-        this.clock = clock;
-        this.random = random;
-        this.disk = disk;
+        this.clock = present.clock();
+        this.random = present.random();
+        this.disk = present.disk();
         this.files = new DurableFiles(disk);
         this.clusterFiles = new ClusterFiles(directory, disk);
         this.progress = progress;
@@ -70,16 +71,11 @@ public final class ClusterCreation {
      * key, or the disk fails
      */
     public static Created create(
-            Path directory, CreateOptions options, LocalHost host, Clock clock, Consumer<String> progress) {
-        try {
-            return new ClusterCreation(directory, host, clock, new SecureRandom(), HostDisk.of(directory), progress)
-                    .create(options);
-        } catch (IOException refused) {
-            throw unwritable(directory, refused);
-        }
+            DataDirectory directory, CreateOptions options, LocalHost host, Consumer<String> progress) {
+        return new ClusterCreation(directory, host, progress).create(options);
     }
 
-    Created create(CreateOptions options) {
+    private Created create(CreateOptions options) {
         Optional<OwnAddresses> real =
                 options.hasPlaceholder() ? Optional.empty() : Optional.of(OwnAddresses.of(options, host));
         OwnAddresses.nameProblem(options.nodeName(), host).ifPresent(problem -> {
@@ -97,8 +93,7 @@ public final class ClusterCreation {
         checkDirectory();
         boolean fresh = !Files.exists(directory);
         try {
-            files.createDirectories(directory);
-            DirectoryLock lock = DirectoryLock.take(directory.toRealPath());
+            DirectoryLock lock = present.lock();
             try {
                 checkDirectory();
                 return make(conf, text);
@@ -112,7 +107,7 @@ public final class ClusterCreation {
     }
 
     private void checkDirectory() {
-        NodeDirectory present = NodeDirectory.at(directory);
+
         if (present.isInCluster())
             throw new ClusterException(
                     Code.ALREADY_IN_CLUSTER,
@@ -134,7 +129,7 @@ public final class ClusterCreation {
     }
 
     private Created make(InitialConf conf, String text) throws IOException {
-        if (NodeDirectory.at(directory).isHalfWritten()) {
+        if (present.isHalfWritten()) {
             progress.accept("removing the remains of an interrupted creation");
             undo();
         }

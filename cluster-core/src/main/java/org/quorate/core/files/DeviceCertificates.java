@@ -12,6 +12,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.pki.Signatures;
 import org.quorate.core.system.FileProblem;
 
 /**
@@ -60,8 +61,8 @@ public record DeviceCertificates(X509Certificate authority, X509Certificate cert
     public DeviceCertificates checkedFor(String cluster) {
         String name = CommonName.of(certificate);
         if (!name.equals(cluster)) throw unusable("is for the cluster '" + name + "', not for '" + cluster + "'");
-        if (!NodeDirectory.isSignedBy(certificate, authority)) throw unusable("was not signed by " + AUTHORITY);
-        if (!NodeDirectory.belong(certificate.getPublicKey(), key)) throw unusable("does not match " + KEY);
+        if (!Signatures.isSignedBy(certificate, authority)) throw unusable("was not signed by " + AUTHORITY);
+        if (!Signatures.belong(certificate.getPublicKey(), key)) throw unusable("does not match " + KEY);
         return this;
     }
 

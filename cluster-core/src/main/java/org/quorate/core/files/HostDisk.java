@@ -30,7 +30,7 @@ public final class HostDisk implements Disk {
     }
 
     /** Returns the disk of {@code wanted}, which need not exist. */
-    public static HostDisk of(Path wanted) throws IOException {
+    public static HostDisk of(Path wanted) {
         Path path = wanted.toAbsolutePath();
         while (!Files.exists(path)) path = DurableFiles.parentOf(path);
         return new HostDisk(hasModes(path));

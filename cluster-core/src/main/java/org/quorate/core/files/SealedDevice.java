@@ -16,6 +16,7 @@ import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.KeyEnvelope;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.pki.Signatures;
 
 /**
  * The certificates for the quorum device as the roster carries them.
@@ -58,7 +59,7 @@ public record SealedDevice(String authority, String certificate, String envelope
             return Optional.of(DeviceCertificates.read(directory))
                     .filter(copy -> Pem.string(copy.certificate()).equals(certificate)
                             && Pem.string(copy.authority()).equals(authority)
-                            && NodeDirectory.belong(copy.certificate().getPublicKey(), copy.key()));
+                            && Signatures.belong(copy.certificate().getPublicKey(), copy.key()));
         } catch (ClusterException missingOrDamaged) {
             return Optional.empty();
         }

@@ -1,8 +1,6 @@
 package org.quorate.core.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +13,8 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.ConfigFiles;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.client.JoinFailure;
@@ -27,7 +25,6 @@ import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.Fingerprint;
-import org.quorate.core.reconfig.ChangeFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,15 +43,15 @@ final class ConfigCatchUp {
     private static final Duration ONE = Duration.ofSeconds(3);
     private static final JoinTimes TIMES_OF_ONE = new JoinTimes(CONNECT, ONE, ONE, ONE, ONE);
 
-    private final Path dataDir;
+    private final DataDirectory directory;
     private final LocalHost host;
-    private final Clock clock;
+
     private final int port;
 
-    ConfigCatchUp(Path dataDir, LocalHost host, Clock clock, int port) {
-        this.dataDir = dataDir;
+    ConfigCatchUp(DataDirectory directory, LocalHost host, int port) {
+        this.directory = directory;
         this.host = host;
-        this.clock = clock;
+
         this.port = port;
     }
 
@@ -67,18 +64,18 @@ final class ConfigCatchUp {
      */
     boolean renew() {
         try {
-            if (!NodeDirectory.at(dataDir).hasCertificate()) return false;
-            List<MemberAddress> members = members(files().read());
-            if (!members.isEmpty()) return take(new RenewClient(dataDir, host, TIMES).renew(members, port));
-            Optional<JoinRecord> join = JoinRecord.complete(dataDir);
+            if (!directory.certificates().exist()) return false;
+            List<MemberAddress> members = members(directory.config().read());
+            if (!members.isEmpty()) return take(new RenewClient(directory, host, TIMES).renew(members, port));
+            Optional<JoinRecord> join = JoinRecord.complete(directory.path());
             return join.isPresent()
-                    && take(new RenewClient(dataDir, host, TIMES)
+                    && take(new RenewClient(directory, host, TIMES)
                             .renew(join.get().members(), join.get().port()));
         } catch (JoinFailure failure) {
             refused(failure);
             return false;
         } catch (IOException failed) {
-            LOG.warn("{}: could not write the newer configuration: {}", dataDir, failed.toString());
+            LOG.warn("{}: could not write the newer configuration: {}", directory, failed.toString());
             return false;
         }
     }
@@ -93,10 +90,10 @@ final class ConfigCatchUp {
      * @throws ClusterException with {@link Code#REMOVED} if this node was removed from the cluster
      */
     boolean renew(List<Presence> replicas) {
-        NodeDirectory directory = NodeDirectory.at(dataDir);
-        String cluster = Fingerprint.of(directory.authority());
-        Set<String> asked =
-                new HashSet<>(Set.of(Fingerprint.ofKey(directory.identity().certificate())));
+
+        String cluster = Fingerprint.of(directory.certificates().authority());
+        Set<String> asked = new HashSet<>(
+                Set.of(Fingerprint.ofKey(directory.certificates().identity().certificate())));
         List<Presence> members = replicas.stream()
                 .filter(each -> each.cluster().equals(cluster))
                 .sorted(Comparator.comparing(each -> !each.isWritable()))
@@ -106,16 +103,17 @@ final class ConfigCatchUp {
         try {
             for (Presence member : members) {
                 if (System.nanoTime() - began > TOTAL.toNanos()) break;
-                if (!asked.add(member.key()) || files().read().revoked().contains(member.key())) continue;
+                if (!asked.add(member.key())
+                        || directory.config().read().revoked().contains(member.key())) continue;
                 try {
-                    updated |= take(new RenewClient(dataDir, host, TIMES_OF_ONE).renew(member));
+                    updated |= take(new RenewClient(directory, host, TIMES_OF_ONE).renew(member));
                     if (member.isWritable()) break;
                 } catch (JoinFailure failure) {
                     refused(failure);
                 }
             }
         } catch (IOException failed) {
-            LOG.warn("{}: could not write the newer configuration: {}", dataDir, failed.toString());
+            LOG.warn("{}: could not write the newer configuration: {}", directory, failed.toString());
         }
         return updated;
     }
@@ -125,19 +123,19 @@ final class ConfigCatchUp {
         if (failure.why() == JoinFailure.Why.NOT_A_MEMBER)
             throw new ClusterException(
                     Code.REMOVED,
-                    "this node was removed from the cluster while it was offline" + removedAdvice(dataDir),
+                    "this node was removed from the cluster while it was offline" + removedAdvice(directory),
                     failure);
-        LOG.debug("{}: no member sent a newer configuration: {}", dataDir, failure.getMessage());
+        LOG.debug("{}: no member sent a newer configuration: {}", directory, failure.getMessage());
     }
 
-    /** Returns what to do when the other members have removed the node in {@code dataDir}. */
-    static String removedAdvice(Path dataDir) {
-        return "; join again with force, which moves its files to a backup, or delete the directory " + dataDir;
+    /** Returns what to do when the other members have removed the node in {@code directory}. */
+    static String removedAdvice(DataDirectory directory) {
+        return "; join again with force, which moves its files to a backup, or delete the directory " + directory;
     }
 
     /** Returns the other members whose certificates are known. */
     private List<MemberAddress> members(StoredConfig stored) {
-        NodeDirectory directory = NodeDirectory.at(dataDir);
+
         Roster roster = stored.roster();
         int self = directory.self(stored.conf(), host).value();
         List<MemberAddress> members = new ArrayList<>();
@@ -153,22 +151,18 @@ final class ConfigCatchUp {
     private boolean take(JoinMessage.Current current) throws IOException {
         byte[] key = current.key().copy();
         try {
-            ChangeFiles files = files();
+            ConfigFiles files = directory.config();
             boolean wasEdited = files.read().isEdited();
             boolean updated = files.renew(current.conf(), current.roster(), key);
             if (updated)
                 LOG.info(
                         "{}: updated to the cluster's current configuration{}",
-                        dataDir,
+                        directory,
                         wasEdited ? "; the corosync.conf that was edited here is in the directory backup" : "");
             return updated;
         } finally {
             Arrays.fill(key, (byte) 0);
             current.key().close();
         }
-    }
-
-    private ChangeFiles files() throws IOException {
-        return new ChangeFiles(dataDir, HostDisk.of(dataDir), clock);
     }
 }

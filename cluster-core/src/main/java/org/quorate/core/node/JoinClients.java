@@ -4,6 +4,8 @@ import java.util.Optional;
 import org.quorate.ClusterConfig;
 import org.quorate.core.join.client.JoinClient;
 import org.quorate.core.join.client.JoinListener;
+import org.quorate.core.join.client.JoinTimes;
+import org.quorate.core.join.client.JoinerHost;
 import org.quorate.core.join.client.LinkProbe;
 import org.quorate.core.join.probe.JoinerProbe;
 import org.quorate.internal.Services;
@@ -17,7 +19,8 @@ final class JoinClients {
 
     /** Creates a client for the data directory of {@code environment}. */
     static JoinClient create(NodeEnvironment environment, JoinListener listener) {
-        return JoinClient.of(environment.dataDir(), environment.host(), environment.clock(), probe(), listener);
+        return new JoinClient(
+                environment.directory(), new JoinerHost(environment.host(), probe(), JoinTimes.USUAL, listener));
     }
 
     /** Probes with the default transport. */

@@ -104,7 +104,7 @@ final class LeaveOperation {
             options.progress()
                     .accept(new Progress("SETTING_ASIDE", "stopping the node and moving its files to a backup", 0.9));
             node.close();
-            Path backup = NodePreparation.backUp(environment);
+            Path backup = environment.directory().setAside();
             List<String> warnings = new ArrayList<>(report == null ? List.of() : report.warnings());
             if (refusal != null)
                 warnings.add("the other members did not confirm the removal ("

@@ -1,10 +1,6 @@
 package org.quorate.core.node;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +14,7 @@ import org.quorate.JoinInfo;
 import org.quorate.NodeConfig;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
-import org.quorate.core.files.Disk;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.formation.FormationRules;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
@@ -34,7 +28,6 @@ import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
-import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,21 +77,15 @@ final class MemberServices implements AutoCloseable {
             Optional<FormedMember> formed,
             Consumer<String> removed) {
         NodeRuntime runtime = node.runtime();
-        Path dataDir = environment.dataDir();
+        DataDirectory directory = environment.directory();
         LocalHost host = environment.host();
-        Clock clock = environment.clock();
-        SecureRandom random = new SecureRandom();
-        Disk disk = disk(dataDir);
-        PasswordFile password = new PasswordFile(dataDir, disk, random);
-        TokenFile tokens = new TokenFile(dataDir, disk, clock, random);
+        PasswordFile password = new PasswordFile(directory);
+        TokenFile tokens = new TokenFile(directory);
         ChangeService changes = new ChangeService(
                 new NodeCluster(node, formed.map(FormedMember::rules).orElse(ChangeRules.NONE)),
                 Optional.of(runtime.probes()).filter(ProbingNode::canProbe),
-                dataDir,
+                directory,
                 host,
-                disk,
-                clock,
-                random,
                 removed);
         ClusterProbes probes = null;
         AutoCloseable joinPort = null;
@@ -107,10 +94,9 @@ final class MemberServices implements AutoCloseable {
             probes = new ClusterProbes(runtime::joinRequestGroup, stored.self(), runtime.probes());
             ClusterAdmission admission = new ClusterAdmission(
                     changes, runtime::status, host, () -> formed.map(FormedMember::phaseOfAdmitted));
-            JoinMember member = new JoinMember(
-                    dataDir, host, admission, Optional.of(probes), password, tokens, disk, clock, random);
+            JoinMember member = new JoinMember(directory, host, admission, Optional.of(probes), password, tokens);
             if (formed.isPresent()) joinPort = formed.get().serve(member);
-            else if (stored.directory().hasCertificate())
+            else if (stored.directory().certificates().exist())
                 joinPort = open(member, environment.joinAddress(stored.entry()), stored);
             changes.publishRenewedCertificate();
             done = true;
@@ -132,14 +118,6 @@ final class MemberServices implements AutoCloseable {
         }
     }
 
-    private static Disk disk(Path dataDir) {
-        try {
-            return HostDisk.of(dataDir);
-        } catch (IOException unusable) {
-            throw FileProblem.unusable(dataDir, unusable);
-        }
-    }
-
     private void checkTakesCredentials(String what) {
         if (formed.isPresent())
             throw FormationRules.refusal(what, "a replica joins by itself; start it with the same settings and secret");
@@ -152,13 +130,12 @@ final class MemberServices implements AutoCloseable {
 
     JoinInfo joinInfo() {
         checkTakesCredentials("join information");
-        return NodeDirectory.at(environment.dataDir()).joinInfo(environment.host());
+        return environment.directory().joinInfo(environment.host());
     }
 
     /** Renews this node's certificate if needed, or if {@code force} is set. */
     CertificateReport renewCertificate(boolean force) {
-        CertificateReport report = CertificateUpdate.run(
-                        environment.dataDir(), force, environment.host(), environment.clock())
+        CertificateReport report = CertificateUpdate.run(environment.directory(), force, environment.host())
                 .report();
         changes.publishRenewedCertificate();
         return report;
@@ -166,7 +143,7 @@ final class MemberServices implements AutoCloseable {
 
     /** Returns the fingerprint of the cluster's authority, which no other cluster has. */
     String authority() {
-        return Fingerprint.of(NodeDirectory.at(environment.dataDir()).authority());
+        return Fingerprint.of(environment.directory().certificates().authority());
     }
 
     LocalHost host() {

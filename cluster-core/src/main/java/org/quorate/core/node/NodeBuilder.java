@@ -37,8 +37,8 @@ import org.quorate.StreamOptions;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.CertificateUpdate;
-import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.files.DataDirectory;
+import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.node.NodeEnvironment.JoinAddress;
@@ -299,7 +299,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
         EmbeddedClusterManager node;
         if (formation != null) node = startReplica(formation, wait, isCancelled);
         else {
-            if (dataDir != null) ReplicaDirectory.checkIsNone(dataDir);
+            if (dataDir != null) FormationDirectory.checkIsNone(dataDir);
             node = fixed != null ? startFixed(fixed, wait) : startStored(wait);
         }
         listeners.forEach(node::addListener);
@@ -358,15 +358,15 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private EmbeddedClusterManager startStored(AddressWait wait) {
         NodeEnvironment environment = environment();
         NodePreparation preparation = preparation(environment);
-        if (!NodeDirectory.at(environment.dataDir()).isInCluster())
+        if (!environment.directory().isInCluster())
             wait.forOneOf(links.stream().map(Link::address).toList());
         Ready ready = preparation.ready();
         for (String warning : ready.warnings()) LOG.warn("{}: {}", dataDir, warning);
         StoredNode stored = ready.node();
-        for (String warning : stored.warnings(clock)) LOG.warn("{}", warning);
+        for (String warning : stored.warnings()) LOG.warn("{}", warning);
         wait.forOneOf(stored.entry().addresses().values());
-        NodeSettings settings = stored.settings(
-                environment.dataDir(), ready.isJoined() ? environment.votes().orElse(1) : 0);
+        NodeSettings settings =
+                stored.settings(ready.isJoined() ? environment.votes().orElse(1) : 0);
         try {
             NodeParts parts =
                     NodeParts.build(settings.withJoinPorts(Set.of(environment.joinPort())), options, leases, clock);
@@ -424,15 +424,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     private NodeEnvironment environment(Path directory) {
         return new NodeEnvironment(
-                directory,
+                DataDirectory.at(directory, clock),
                 nodeName,
                 nodeId,
                 votes,
                 tokenCoefficientMillis,
                 List.copyOf(links),
                 Optional.ofNullable(joinAddress),
-                host,
-                clock);
+                host);
     }
 
     private NodePreparation preparation(NodeEnvironment environment) {
@@ -448,7 +447,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     public CertificateReport updateCertificates(boolean force) {
         return OwnThread.run(
                 "cluster-certificates",
-                () -> CertificateUpdate.run(environment().dataDir(), force, host, clock)
+                () -> CertificateUpdate.run(environment().directory(), force, host)
                         .report());
     }
 
@@ -456,15 +455,17 @@ public final class NodeBuilder implements ClusterManager.Builder {
         if (formation != null)
             throw new IllegalStateException("a replica finds its cluster when it starts, and needs no preparation");
         NodeEnvironment environment = environment();
-        if (request == null || !request.isForced()) ReplicaDirectory.checkIsNone(environment.dataDir());
+        if (request == null || !request.isForced())
+            FormationDirectory.checkIsNone(environment.directory().path());
         Ready ready = prepared(environment);
         StoredNode node = ready.node();
         List<String> warnings = new ArrayList<>(ready.warnings());
         if (ready.isJoined()) JoinClients.twoNodeAdvice(node.config()).ifPresent(warnings::add);
         warnings.addAll(node.conf().warnings());
-        Optional<Instant> end = updateCertificate(environment.dataDir(), warnings);
-        Optional<JoinInfo> joinInfo =
-                node.directory().hasCertificate() ? Optional.of(node.directory().joinInfo(host)) : Optional.empty();
+        Optional<Instant> end = updateCertificate(environment.directory(), warnings);
+        Optional<JoinInfo> joinInfo = node.directory().certificates().exist()
+                ? Optional.of(node.directory().joinInfo(host))
+                : Optional.empty();
         NodeConfig entry = node.entry();
         return new NodeSetup(
                 ready.isCreated() || ready.isJoined(),
@@ -480,8 +481,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
     /** Repairs the certificate of an existing node first, because the node cannot be read without it. */
     private Ready prepared(NodeEnvironment environment) {
         List<String> unrepaired = new ArrayList<>();
-        if (NodeDirectory.at(environment.dataDir()).isInCluster()) {
-            Optional<Instant> unused = updateCertificate(environment.dataDir(), unrepaired);
+        if (environment.directory().isInCluster()) {
+            Optional<Instant> unused = updateCertificate(environment.directory(), unrepaired);
         }
         try {
             return preparation(environment).readyAnew();
@@ -492,10 +493,9 @@ public final class NodeBuilder implements ClusterManager.Builder {
     }
 
     /** Replaces missing, damaged and expiring certificates. Returns when the node's own expires. */
-    private Optional<Instant> updateCertificate(Path directory, List<String> warnings) {
+    private Optional<Instant> updateCertificate(DataDirectory directory, List<String> warnings) {
         try {
-            return Optional.of(
-                    CertificateUpdate.run(directory, false, host, clock).notAfter());
+            return Optional.of(CertificateUpdate.run(directory, false, host).notAfter());
         } catch (ClusterException refused) {
             warnings.add(String.valueOf(refused.getMessage()));
             return Optional.empty();

@@ -1,8 +1,6 @@
 package org.quorate.core.node;
 
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,12 +14,13 @@ import org.quorate.core.config.LinkParameter;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Placeholder;
 import org.quorate.core.files.CreateOptions;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.client.JoinOptions;
 
 /**
  * What the application has set for a node with a data directory.
  *
- * @param dataDir the data directory
+ * @param directory the data directory
  * @param nodeName empty for the host name without its domain
  * @param nodeId id in a new cluster
  * @param votes in a new cluster
@@ -29,25 +28,22 @@ import org.quorate.core.join.client.JoinOptions;
  * @param links own addresses in a new cluster
  * @param joinAddress where joining machines connect; empty for the default address and port
  * @param host this host
- * @param clock of this host
  */
 record NodeEnvironment(
-        Path dataDir,
+        DataDirectory directory,
         String nodeName,
         OptionalInt nodeId,
         OptionalInt votes,
         int tokenCoefficientMillis,
         List<Link> links,
         Optional<JoinAddress> joinAddress,
-        LocalHost host,
-        Clock clock) {
+        LocalHost host) {
     /** An address or host name and a TCP port; port 0 selects any free one. */
     record JoinAddress(String host, int port) {}
 
     /** Returns a copy with another node name. */
     NodeEnvironment named(String name) {
-        return new NodeEnvironment(
-                dataDir, name, nodeId, votes, tokenCoefficientMillis, links, joinAddress, host, clock);
+        return new NodeEnvironment(directory, name, nodeId, votes, tokenCoefficientMillis, links, joinAddress, host);
     }
 
     /** Returns options for a cluster with this node as its only member. */
@@ -92,7 +88,7 @@ record NodeEnvironment(
 
     /** Creates a client that asks the other members for newer configuration. */
     ConfigCatchUp catchUp() {
-        return new ConfigCatchUp(dataDir, host, clock, joinPort());
+        return new ConfigCatchUp(directory, host, joinPort());
     }
 
     /** Checks that the directory's node {@code name} is the node that the application means. */
@@ -100,7 +96,7 @@ record NodeEnvironment(
         if (!nodeName.isEmpty() && !nodeName.equals(name))
             throw new ClusterException(
                     Code.CONFIGURATION_INVALID,
-                    "the directory " + dataDir + " belongs to node " + name + ", not to " + nodeName
+                    "the directory " + directory + " belongs to node " + name + ", not to " + nodeName
                             + "; choose another directory, or use that name");
     }
 }

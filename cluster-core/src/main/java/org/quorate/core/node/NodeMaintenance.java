@@ -189,7 +189,7 @@ final class NodeMaintenance implements NodeService {
                 retire();
                 runtime.stop(new ClusterException(
                         Code.REMOVED,
-                        why + (formed.isPresent() ? "" : ConfigCatchUp.removedAdvice(environment.dataDir()))));
+                        why + (formed.isPresent() ? "" : ConfigCatchUp.removedAdvice(environment.directory()))));
             });
     }
 

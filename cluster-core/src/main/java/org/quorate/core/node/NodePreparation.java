@@ -1,7 +1,6 @@
 package org.quorate.core.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -10,15 +9,12 @@ import org.quorate.ClusterException.Code;
 import org.quorate.JoinRequest;
 import org.quorate.Progress;
 import org.quorate.core.files.ClusterCreation;
-import org.quorate.core.files.DirectoryLock;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.FileFormat;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.client.JoinResult;
-import org.quorate.core.reconfig.ChangeFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +48,7 @@ final class NodePreparation {
 
     /** Reads the directory. Creates or joins a cluster if it contains none and the application wants one. */
     Ready ready() {
-        NodeDirectory directory = directory();
+        DataDirectory directory = directory();
         if (newCluster.isPresent() && !directory.isInCluster() && !directory.isJoinPending()) return created();
         // A join undoes an interrupted one first.
         if (request.isPresent() && (!directory.isInCluster() || directory.isJoinPending()))
@@ -78,17 +74,18 @@ final class NodePreparation {
 
     private boolean isInUse() {
         try {
-            DirectoryLock.take(environment.dataDir().toRealPath()).close();
+            environment.directory().lock().close();
             return false;
         } catch (IOException | ClusterException inUse) {
             return true;
         }
     }
 
-    private NodeDirectory directory() {
+    private DataDirectory directory() {
         FileFormat.check(
-                environment.dataDir(), List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS));
-        return NodeDirectory.at(environment.dataDir());
+                environment.directory().path(),
+                List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS));
+        return environment.directory();
     }
 
     /**
@@ -110,7 +107,7 @@ final class NodePreparation {
     /** A creation and a join replace or delete these files. */
     private void checkReplaceable() {
         FileFormat.check(
-                environment.dataDir(),
+                environment.directory().path(),
                 List.of(
                         NodeFiles.ROSTER,
                         NodeFiles.JOIN_PENDING,
@@ -123,11 +120,10 @@ final class NodePreparation {
     private Ready created() {
         checkReplaceable();
         ClusterCreation.create(
-                environment.dataDir(),
+                environment.directory(),
                 environment.newCluster(newCluster.orElseThrow()),
                 environment.host(),
-                environment.clock(),
-                step -> LOG.info("{}: {}", environment.dataDir(), step));
+                step -> LOG.info("{}: {}", environment.directory().path(), step));
         return new Ready(read(), true, false, List.of());
     }
 
@@ -166,11 +162,5 @@ final class NodePreparation {
         } finally {
             Arrays.fill(password, '\0');
         }
-    }
-
-    /** Moves all files of the cluster to a backup and returns its path. */
-    static Path backUp(NodeEnvironment environment) throws IOException {
-        return new ChangeFiles(environment.dataDir(), HostDisk.of(environment.dataDir()), environment.clock())
-                .setAside();
     }
 }

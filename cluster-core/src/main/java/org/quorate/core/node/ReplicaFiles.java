@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.NodeId;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.files.ClusterCreation;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.files.DataDirectory;
+import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.files.ReplicaMemory;
 import org.quorate.core.formation.FormationRules;
 import org.quorate.core.formation.engine.FormationInput;
@@ -31,7 +29,6 @@ import org.quorate.core.join.client.JoinResult;
 import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
-import org.quorate.core.reconfig.ChangeFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,10 +39,10 @@ import org.slf4j.LoggerFactory;
 final class ReplicaFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFiles.class);
 
-    private final ReplicaDirectory directory;
+    private final FormationDirectory directory;
     private final NodeEnvironment environment;
     private final String clusterName;
-    private final Path dataDir;
+    private final DataDirectory data;
 
     private ReplicaMemory memory; // confined to the engine's thread
     private volatile @Nullable Identity identity;
@@ -53,12 +50,12 @@ final class ReplicaFiles implements AutoCloseable {
     private volatile boolean isFormed;
 
     /** Takes over the directory. {@code environment} has the node's name. */
-    ReplicaFiles(ReplicaDirectory directory, ReplicaMemory memory, NodeEnvironment environment, String clusterName) {
+    ReplicaFiles(FormationDirectory directory, ReplicaMemory memory, NodeEnvironment environment, String clusterName) {
         this.directory = directory;
         this.memory = memory;
         this.environment = environment;
         this.clusterName = clusterName;
-        this.dataDir = environment.dataDir();
+        this.data = environment.directory();
     }
 
     NodeEnvironment environment() {
@@ -66,15 +63,17 @@ final class ReplicaFiles implements AutoCloseable {
     }
 
     /** Returns what is on the disk. */
-    FormationInput.Start start() throws IOException {
+    FormationInput.Start start() {
         Became now = describe();
         return new FormationInput.Start(now.identity(), now.roster(), memory.abandoned(), memory.addresses());
     }
 
-    private Became describe() throws IOException {
+    private Became describe() {
         FormationPhase phase = directory.phase();
-        NodeDirectory node = NodeDirectory.at(dataDir);
-        Identity own = phase == FormationPhase.EMPTY ? client().ownIdentity() : node.identity();
+
+        Identity own = phase == FormationPhase.EMPTY
+                ? client().ownIdentity()
+                : data.certificates().identity();
         String key = Fingerprint.ofKey(own.certificate());
         Became now = phase == FormationPhase.EMPTY
                 ? new Became(Standing.empty(key), List.of())
@@ -89,15 +88,15 @@ final class ReplicaFiles implements AutoCloseable {
     }
 
     private JoinClient client() {
-        return JoinClients.create(environment, (step, message) -> LOG.debug("{}: {}", dataDir, message));
+        return JoinClients.create(environment, (step, message) -> LOG.debug("{}: {}", data, message));
     }
 
     StoredNode read() {
-        return StoredNode.read(NodeDirectory.at(dataDir), environment.host());
+        return StoredNode.read(data, environment.host());
     }
 
-    List<ListedNode> listed() throws IOException {
-        return FormationRules.listed(new ChangeFiles(dataDir, HostDisk.of(dataDir), environment.clock()).read());
+    List<ListedNode> listed() {
+        return FormationRules.listed(data.config().read());
     }
 
     /** Returns the certificate and key that were last described. */
@@ -119,13 +118,13 @@ final class ReplicaFiles implements AutoCloseable {
 
     /** Clears away what a failed creation or join has left. Returns whether that was complete after all. */
     private boolean settle() throws IOException {
-        return settle(directory, environment, (step, message) -> LOG.debug("{}: {}", dataDir, message));
+        return settle(directory, environment, (step, message) -> LOG.debug("{}: {}", data, message));
     }
 
     /** Like {@link #settle()}, for a directory that has just been opened. Reports an undone join to {@code steps}. */
-    static boolean settle(ReplicaDirectory directory, NodeEnvironment environment, JoinListener steps)
+    static boolean settle(FormationDirectory directory, NodeEnvironment environment, JoinListener steps)
             throws IOException {
-        if (NodeDirectory.at(environment.dataDir()).isJoinPending())
+        if (environment.directory().isJoinPending())
             JoinClients.create(environment, steps).undoInterrupted();
         directory.recover();
         return directory.phase() != FormationPhase.EMPTY;
@@ -134,11 +133,10 @@ final class ReplicaFiles implements AutoCloseable {
     Became create() throws IOException {
         if (settle()) return describe();
         ClusterCreation.Created unused = ClusterCreation.create(
-                dataDir,
+                data,
                 environment.newCluster(clusterName).withPlaceholder(),
                 environment.host(),
-                environment.clock(),
-                step -> LOG.debug("{}: {}", dataDir, step));
+                step -> LOG.debug("{}: {}", data, step));
         LOG.info("node {} has created the cluster {} on trial", environment.nodeName(), clusterName);
         return describe();
     }
@@ -151,7 +149,7 @@ final class ReplicaFiles implements AutoCloseable {
                                 .withPlaceholder(link),
                         secret);
         LOG.info("node {} has joined the cluster {} as node {}", environment.nodeName(), clusterName, result.self());
-        for (String warning : result.warnings()) LOG.info("{}: {}", dataDir, warning);
+        for (String warning : result.warnings()) LOG.info("{}: {}", data, warning);
         return describe();
     }
 
@@ -161,8 +159,7 @@ final class ReplicaFiles implements AutoCloseable {
     }
 
     Became discard() throws IOException {
-        if (NodeDirectory.at(dataDir).isInCluster())
-            LOG.info("the files of the former cluster are in {}", directory.setAside());
+        if (data.isInCluster()) LOG.info("the files of the former cluster are in {}", directory.setAside());
         directory.recover();
         return describe();
     }

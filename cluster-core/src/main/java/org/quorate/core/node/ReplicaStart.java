@@ -28,10 +28,8 @@ import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.NameRule;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.FileFormat;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.files.NodeFiles;
-import org.quorate.core.files.ReplicaDirectory;
 import org.quorate.core.files.ReplicaMemory;
 import org.quorate.core.formation.OwnPlace;
 import org.quorate.core.formation.engine.ReplicaSettings;
@@ -75,7 +73,7 @@ final class ReplicaStart {
         this.isTemporary = isTemporary;
         this.options = options;
         this.leases = formation.isDisposable() && formation.size() > 1 ? leases.disposable() : leases;
-        this.dataDir = environment.dataDir();
+        this.dataDir = environment.directory().path();
     }
 
     static Path temporaryDirectory() {
@@ -118,12 +116,12 @@ final class ReplicaStart {
     }
 
     private RunningReplica open(ReplicaWait wait) {
-        ReplicaDirectory directory = null;
+        FormationDirectory directory = null;
         ClusterSecret secret = null;
         Taken taken = null;
         boolean done = false;
         try {
-            directory = ReplicaDirectory.open(dataDir, HostDisk.of(dataDir), environment.clock(), isTemporary);
+            directory = FormationDirectory.open(environment.directory(), isTemporary);
             secret = secret();
             if (directory.phase() == FormationPhase.EMPTY) secret.prepare();
             OwnThread.start("cluster-warm-up", JoinConnection::warmUp);
@@ -150,7 +148,11 @@ final class ReplicaStart {
                     new ReplicaFiles(directory, memory, environment.named(name), formation.clusterName()),
                     new ReplicaPort(formation, taken.port(), secret, environment.host()),
                     new PlaceCheck(place, environment.host(), mayMove, isDerived && !name.equals(distinctName)),
-                    own -> NodeParts.build(own.withJoinPorts(joinPorts()), options, leases, environment.clock()));
+                    own -> NodeParts.build(
+                            own.withJoinPorts(joinPorts()),
+                            options,
+                            leases,
+                            environment.directory().clock()));
             replica.begin();
             done = true;
             return replica;
@@ -182,12 +184,12 @@ final class ReplicaStart {
     }
 
     /** Completes what a crash has interrupted. Returns the name of the node in the directory, if there is one. */
-    private Optional<String> recover(ReplicaDirectory directory) throws IOException {
+    private Optional<String> recover(FormationDirectory directory) throws IOException {
         FileFormat.check(
                 dataDir, List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS, NodeFiles.JOIN_KEY));
         if (!ReplicaFiles.settle(directory, environment, (step, message) -> LOG.warn("{}: {}", dataDir, message)))
             return Optional.empty();
-        StoredNode stored = StoredNode.read(NodeDirectory.at(dataDir), environment.host());
+        StoredNode stored = StoredNode.read(environment.directory(), environment.host());
         environment.checkName(stored.name());
         String cluster = stored.config().clusterName();
         if (!cluster.equals(formation.clusterName()))
@@ -195,15 +197,18 @@ final class ReplicaStart {
                     Code.WRONG_CLUSTER,
                     "the data directory " + dataDir + " belongs to the cluster " + cluster + ", not to "
                             + formation.clusterName() + "; use that name, or choose another directory");
-        if (!stored.directory().warnings(environment.clock()).isEmpty()) renewCertificate();
-        for (String warning : stored.warnings(environment.clock())) LOG.warn("{}", warning);
+        if (!stored.directory()
+                .certificates()
+                .warnings(environment.directory().clock())
+                .isEmpty()) renewCertificate();
+        for (String warning : stored.warnings()) LOG.warn("{}", warning);
         return Optional.of(stored.name());
     }
 
     /** No operator prepares a replica. Its key stays the same. */
     private void renewCertificate() {
         try {
-            var unused = CertificateUpdate.run(dataDir, false, environment.host(), environment.clock());
+            var unused = CertificateUpdate.run(environment.directory(), false, environment.host());
         } catch (ClusterException refused) {
             LOG.warn("{}", refused.getMessage());
         }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.PublicKey;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +15,8 @@ import org.quorate.ArbiterStatus;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.ArbiterDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DirectoryLock;
-import org.quorate.core.files.Disk;
-import org.quorate.core.files.DurableFiles;
-import org.quorate.core.files.HostDisk;
 import org.quorate.core.join.server.ArbiterClusters;
 import org.quorate.core.join.server.ArbiterTokens;
 import org.quorate.core.join.server.JoinServer;
@@ -56,36 +52,34 @@ final class RunningArbiter implements Arbiter {
     }
 
     /** Opens the directory and both ports, or none of them. Blocks. */
-    static Arbiter start(Path directory, InetSocketAddress forVotes, InetSocketAddress forSetup, boolean requiresTls) {
+    static Arbiter start(Path path, InetSocketAddress forVotes, InetSocketAddress forSetup, boolean requiresTls) {
         ArbiterProvider provider = Services.load(ArbiterProvider.class).stream()
                 .findFirst()
                 .orElseThrow(() -> new ClusterException(
                         Code.PROVIDER_MISSING,
                         "Arbiter has no implementation on the class path or module path; add cluster-quorum"));
-        SecureRandom random = new SecureRandom();
+        DataDirectory directory = DataDirectory.at(path);
         DirectoryLock lock = null;
         ArbiterProvider.Server votes = null;
         JoinServer setup = null;
         Arbiter started = null;
         try {
-            Disk disk = HostDisk.of(directory);
-            new DurableFiles(disk).createDirectories(directory);
-            lock = DirectoryLock.take(directory.toRealPath());
-            ArbiterAuthority authority = ArbiterDirectory.authority(directory, disk, Clock.systemUTC(), random);
+            lock = directory.lock();
+            ArbiterAuthority authority = ArbiterDirectory.authority(directory);
             var tls = new ArbiterProvider.Tls(authority.serverContext(), requiresTls, true);
             votes = provider.start(forVotes, Optional.of(tls), ArbiterProvider.Limits.DEFAULT);
             ArbiterProvider.Server running = votes;
             var clusters = new ArbiterClusters(
-                    directory,
-                    disk,
+                    directory.path(),
+                    directory.disk(),
                     name -> running.status().clusters().stream()
                             .anyMatch(each -> each.name().equals(name)));
-            ArbiterTokens tokens = new ArbiterTokens(authority, clusters, directory, disk, Clock.systemUTC(), random);
+            ArbiterTokens tokens = new ArbiterTokens(authority, clusters, directory);
             setup = JoinServer.start(tokens, forSetup, OwnThread.numbered("arbiter-setup"));
             started = new RunningArbiter(lock, authority, tokens, votes, setup);
             return started;
         } catch (IOException failed) {
-            throw FileProblem.unusable(directory, failed);
+            throw FileProblem.unusable(path, failed);
         } finally {
             if (started == null) MemberServices.closeAll(setup, votes, lock);
         }

@@ -110,7 +110,7 @@ final class RunningReplica implements FormationEffect.Host {
         try {
             loop.run(this);
         } catch (UncheckedIOException disk) {
-            fail(FileProblem.unusable(files.environment().dataDir(), requireNonNull(disk.getCause())));
+            fail(FileProblem.unusable(files.environment().directory().path(), requireNonNull(disk.getCause())));
         } catch (Throwable broken) {
             LOG.error("internal error in formation", broken);
             fail(new ClusterException(Code.INTERNAL_ERROR, "formation has failed: " + broken, broken));
@@ -324,7 +324,7 @@ final class RunningReplica implements FormationEffect.Host {
 
     private void startWith(AddressTable table) {
         StoredNode stored = files.read();
-        NodeSettings own = stored.settings(files.environment().dataDir(), 1).withAddresses(table);
+        NodeSettings own = stored.settings(1).withAddresses(table);
         try {
             ReplicaNode node = new ReplicaNode(
                     files.environment(),

@@ -1,11 +1,10 @@
 package org.quorate.core.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DirectoryLock;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +22,11 @@ final class StartupRecovery {
      *     other members have removed this node, or the disk fails
      */
     static void complete(NodeEnvironment environment) {
-        NodeDirectory directory = NodeDirectory.at(environment.dataDir());
+        DataDirectory directory = environment.directory();
         if (directory.isJoinPending()) undoJoin(environment);
         if (!directory.isInCluster()) return;
-        Path dataDir = environment.dataDir();
         try {
-            DirectoryLock lock = DirectoryLock.take(dataDir.toRealPath());
+            DirectoryLock lock = directory.lock();
             try {
                 if (environment.canCatchUp()) {
                     boolean unused = environment.catchUp().renew();
@@ -37,17 +35,17 @@ final class StartupRecovery {
                 lock.close();
             }
         } catch (IOException failed) {
-            throw FileProblem.unusable(dataDir, failed);
+            throw FileProblem.unusable(directory.path(), failed);
         }
     }
 
     private static void undoJoin(NodeEnvironment environment) {
-        Path dataDir = environment.dataDir();
-        JoinClients.create(environment, (step, message) -> LOG.warn("{}: {}", dataDir, message))
+        DataDirectory directory = environment.directory();
+        JoinClients.create(environment, (step, message) -> LOG.warn("{}: {}", directory, message))
                 .undoInterrupted();
-        if (!NodeDirectory.at(dataDir).isInCluster())
+        if (!directory.isInCluster())
             throw new ClusterException(
                     Code.NOT_IN_CLUSTER,
-                    "the join of the node in " + dataDir + " was interrupted and has been undone; join again");
+                    "the join of the node in " + directory + " was interrupted and has been undone; join again");
     }
 }

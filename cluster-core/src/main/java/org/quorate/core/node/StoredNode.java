@@ -1,8 +1,6 @@
 package org.quorate.core.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,7 +10,7 @@ import org.quorate.NodeId;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ConfFile;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Roster;
 import org.quorate.core.json.StrictJson;
@@ -26,9 +24,9 @@ import org.quorate.core.runtime.NodeSettings;
  * @param config the same as a configuration
  * @param self id of this node
  */
-record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig config, NodeId self) {
+record StoredNode(DataDirectory directory, CorosyncConf conf, ClusterConfig config, NodeId self) {
     /** Reads the directory. Throws a {@link org.quorate.ClusterException} if it is incomplete. Blocks. */
-    static StoredNode read(NodeDirectory directory, LocalHost host) {
+    static StoredNode read(DataDirectory directory, LocalHost host) {
         CorosyncConf conf = directory.readWhole();
         return new StoredNode(directory, conf, conf.toClusterConfig(), directory.self(conf, host));
     }
@@ -42,15 +40,15 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
     }
 
     /** Returns problems that do not prevent the start, one message each. */
-    List<String> warnings(Clock clock) {
-        return Stream.concat(conf.warnings().stream(), directory.warnings(clock).stream())
+    List<String> warnings() {
+        return Stream.concat(conf.warnings().stream(), directory.certificates().warnings(directory.clock()).stream())
                 .toList();
     }
 
     /** Returns the votes that the node gets when it is in the ring for the first time; 0 if it has been there. */
-    private int pendingVotes(Path dataDir) {
+    private int pendingVotes() {
         try {
-            return Roster.parse(NodeFiles.read(dataDir, NodeFiles.ROSTER))
+            return Roster.parse(NodeFiles.read(directory.path(), NodeFiles.ROSTER))
                     .pendingVotes()
                     .getOrDefault(self.value(), 0);
         } catch (IOException | StrictJson.Malformed unknown) {
@@ -59,17 +57,17 @@ record StoredNode(NodeDirectory directory, CorosyncConf conf, ClusterConfig conf
     }
 
     /**
-     * Returns the settings of the node in {@code dataDir}. Reads the key.
+     * Returns the settings of the node . Reads the key.
      *
      * @param requestedVotes of a node that has joined just now and has no roster yet; otherwise 0
      */
-    NodeSettings settings(Path dataDir, int requestedVotes) {
+    NodeSettings settings(int requestedVotes) {
         return new NodeSettings(
                 config,
                 self,
                 ConfFile.key(conf),
-                Optional.of(dataDir),
+                Optional.of(directory.path()),
                 Optional.of(ConfFileSource.ofMember(directory.confFile())),
-                entry().votes() == 0 ? Math.max(requestedVotes, pendingVotes(dataDir)) : 0);
+                entry().votes() == 0 ? Math.max(requestedVotes, pendingVotes()) : 0);
     }
 }

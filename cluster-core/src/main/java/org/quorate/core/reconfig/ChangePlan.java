@@ -22,13 +22,15 @@ import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.ClusterFiles;
+import org.quorate.core.files.CommittedConfig;
+import org.quorate.core.files.CommittedConfig.SealedKey;
+import org.quorate.core.files.ConfigFiles;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.files.Digests;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.SealedDevice;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.KeyEnvelope;
-import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 
 /** Turns a requested change into a complete configuration: text, roster and key. Blocks while it resolves host names. */
 final class ChangePlan {
@@ -138,7 +140,7 @@ final class ChangePlan {
             List<String> warnings,
             Optional<ChangeIntent> undo) {}
 
-    private final ChangeFiles files;
+    private final ConfigFiles files;
     private final StoredConfig stored;
     private final ClusterConfig before;
     private final int self;
@@ -148,7 +150,7 @@ final class ChangePlan {
     private final List<String> warnings = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    ChangePlan(StoredConfig stored, int self, ChangeFiles files, LocalHost host, SecureRandom random) {
+    ChangePlan(StoredConfig stored, int self, ConfigFiles files, LocalHost host, SecureRandom random) {
         this.files = files;
         this.stored = stored;
         this.before = stored.settings();

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.RequestGroup;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.CommittedConfig.SealedKey;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
-import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 
 /** What the node that makes a change asks all members, as JSON. */
 sealed interface ChangeRequest {

@@ -1,9 +1,6 @@
 package org.quorate.core.reconfig;
 
 import java.net.InetAddress;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +34,10 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
+import org.quorate.core.files.CommittedConfig;
+import org.quorate.core.files.ConfigFiles;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DeviceCertificates;
-import org.quorate.core.files.Disk;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.KeyEnvelope;
@@ -65,7 +64,7 @@ public final class ChangeService implements AutoCloseable {
     private static final int MAX_WAITING = 64;
 
     private final int self;
-    private final ChangeFiles files;
+    private final ConfigFiles files;
     private final Optional<LinkProbing> linkProbing;
     private final ChangeCluster cluster;
     private final ConfigKeeper keeper;
@@ -84,37 +83,34 @@ public final class ChangeService implements AutoCloseable {
     /**
      * Takes part from now on.
      *
-     * @param cluster of a started node, whose configuration and key are those of {@code folder}
+     * @param cluster of a started node, whose configuration and key are those of {@code directory}
      * @param probing probes links; empty if the node cannot
      * @param removed called once, with the reason, when another node has removed this one: it has to be stopped
      */
     public ChangeService(
             ChangeCluster cluster,
             Optional<ProbingNode> probing,
-            Path folder,
+            DataDirectory directory,
             LocalHost host,
-            Disk disk,
-            Clock clock,
-            SecureRandom random,
             Consumer<String> removed) {
-        this(cluster, probing, new ChangeFiles(folder, disk, clock), host, random, LINK_TIMEOUT, removed);
+        this(cluster, probing, directory, host, LINK_TIMEOUT, removed);
     }
 
     ChangeService(
             ChangeCluster cluster,
             Optional<ProbingNode> probing,
-            ChangeFiles files,
+            DataDirectory directory,
             LocalHost host,
-            SecureRandom random,
             Duration linkTimeout,
             Consumer<String> removed) {
         this.self = cluster.self();
         this.cluster = cluster;
-        this.files = files;
+        this.files = directory.config();
         this.linkProbing = probing.map(it -> new LinkProbing(self, it));
         this.keeper = new ConfigKeeper(
                 cluster, files, System::nanoTime, () -> linkProbing.ifPresent(LinkProbing::close), removed);
-        this.context = new ConfigChange.Context(cluster, files, keeper, host, random, System::nanoTime, linkTimeout);
+        this.context = new ConfigChange.Context(
+                cluster, files, keeper, host, directory.random(), System::nanoTime, linkTimeout);
         this.changes = new ThreadPoolExecutor(
                 1,
                 1,
@@ -359,7 +355,7 @@ public final class ChangeService implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Lets the others remove this node, which has to stop afterwards. Its files stay; see {@link ChangeFiles#setAside}. */
+    /** Lets the others remove this node, which has to stop afterwards. Its files stay; see {@link DataDirectory#setAside}. */
     public CompletableFuture<ChangeReport> leave(ChangeOptions options) {
         return make(ChangeIntent.remove(self, Purpose.LEAVE), options);
     }

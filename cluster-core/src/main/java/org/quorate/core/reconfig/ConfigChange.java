@@ -33,6 +33,8 @@ import org.quorate.core.config.ConfEdit;
 import org.quorate.core.config.LinkRoutes;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.CommittedConfig;
+import org.quorate.core.files.ConfigFiles;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -88,7 +90,7 @@ final class ConfigChange {
 
     private final Context context;
     private final ChangeCluster cluster;
-    private final ChangeFiles files;
+    private final ConfigFiles files;
     private final ConfigKeeper keeper;
     private final LocalHost host;
     private final SecureRandom random;
@@ -108,7 +110,7 @@ final class ConfigChange {
     /** What all changes of a node have in common. */
     record Context(
             ChangeCluster cluster,
-            ChangeFiles files,
+            ConfigFiles files,
             ConfigKeeper keeper,
             LocalHost host,
             SecureRandom random,

@@ -13,6 +13,8 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.config.Placeholder;
+import org.quorate.core.files.CommittedConfig;
+import org.quorate.core.files.ConfigFiles;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
@@ -34,7 +36,7 @@ final class ConfigKeeper {
     private static final Duration RELOAD = Duration.ofSeconds(5);
 
     private final ChangeCluster cluster;
-    private final ChangeFiles files;
+    private final ConfigFiles files;
     private final LongSupplier clock;
     private final Runnable beforeChange;
     private final Consumer<String> removed;
@@ -54,7 +56,7 @@ final class ConfigKeeper {
      */
     ConfigKeeper(
             ChangeCluster cluster,
-            ChangeFiles files,
+            ConfigFiles files,
             LongSupplier nanoTime,
             Runnable beforeChange,
             Consumer<String> removed) {

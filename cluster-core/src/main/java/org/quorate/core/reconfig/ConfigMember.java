@@ -19,6 +19,8 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
+import org.quorate.core.files.CommittedConfig;
+import org.quorate.core.files.ConfigFiles;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.reconfig.ChangeRequest.CheckResult;
 import org.quorate.core.system.FileProblem;
@@ -28,14 +30,14 @@ final class ConfigMember implements RequestHandler {
     private static final Duration STORE = Duration.ofSeconds(10);
 
     private final ChangeCluster cluster;
-    private final ChangeFiles files;
+    private final ConfigFiles files;
     private final ConfigKeeper keeper;
     private final LocalHost host;
     private final Optional<LinkProbing> linkProbing;
 
     ConfigMember(
             ChangeCluster cluster,
-            ChangeFiles files,
+            ConfigFiles files,
             ConfigKeeper keeper,
             LocalHost host,
             Optional<LinkProbing> linkProbing) {

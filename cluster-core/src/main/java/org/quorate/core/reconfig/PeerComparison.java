@@ -11,6 +11,7 @@ import org.quorate.Replies;
 import org.quorate.RequestGroup;
 import org.quorate.core.config.ConfComparison;
 import org.quorate.core.config.CorosyncConf;
+import org.quorate.core.files.ConfigFiles;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -24,13 +25,13 @@ final class PeerComparison {
     private final StoredConfig stored;
     private final List<String> lines = new ArrayList<>();
 
-    PeerComparison(ChangeCluster cluster, ChangeFiles files) {
+    PeerComparison(ChangeCluster cluster, ConfigFiles files) {
         this.cluster = cluster;
         this.stored = files.read();
     }
 
     /** Returns what another node needs to compare. */
-    static byte[] describe(ChangeFiles files, long running) {
+    static byte[] describe(ConfigFiles files, long running) {
         StoredConfig stored = files.read();
         return new StrictJson()
                 .with("version", stored.version())

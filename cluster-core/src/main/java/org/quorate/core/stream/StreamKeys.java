@@ -9,7 +9,7 @@ import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.CertificateAuthority;
@@ -22,7 +22,7 @@ import org.quorate.core.pki.Identity;
  * ring is enough if its packets are authenticated. The key of a removed node is never accepted.
  */
 final class StreamKeys {
-    private record Managed(NodeDirectory directory, Supplier<StoredConfig> stored) {}
+    private record Managed(DataDirectory directory, Supplier<StoredConfig> stored) {}
 
     private final NodeId self;
     private final Supplier<ClusterConfig> config;
@@ -34,7 +34,7 @@ final class StreamKeys {
         this.config = config;
     }
 
-    void useRoster(NodeDirectory directory, Supplier<StoredConfig> stored) {
+    void useRoster(DataDirectory directory, Supplier<StoredConfig> stored) {
         managed = new Managed(directory, stored);
     }
 
@@ -50,7 +50,8 @@ final class StreamKeys {
     /** Returns the node's certificate, or one for this process if it has none. Blocks for the disk. */
     Identity own() {
         Managed files = managed;
-        if (files != null && files.directory.hasCertificate()) return files.directory.identity();
+        if (files != null && files.directory.certificates().exist())
+            return files.directory.certificates().identity();
         synchronized (this) {
             if (ofProcess == null) {
                 SecureRandom random = new SecureRandom();

@@ -31,7 +31,7 @@ import org.quorate.StreamOptions;
 import org.quorate.Streams;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.NumericAddress;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
@@ -103,7 +103,7 @@ public final class StreamService implements NodeService {
     }
 
     /** Makes the node show its own certificate, and check the keys of the others against the roster. Before the start. */
-    public void useRoster(NodeDirectory directory, Supplier<StoredConfig> stored) {
+    public void useRoster(DataDirectory directory, Supplier<StoredConfig> stored) {
         keys.useRoster(directory, stored);
     }
 

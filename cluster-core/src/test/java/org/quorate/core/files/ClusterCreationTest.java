@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -74,10 +73,10 @@ class ClusterCreationTest {
                         "node.pem", "rw-r--r--"));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                 .isEqualTo("rwx------");
-        CorosyncConf conf = NodeDirectory.at(directory).readWhole();
+        CorosyncConf conf = DataDirectory.at(directory).readWhole();
         assertThat(conf.warnings()).isEmpty();
-        assertThat(NodeDirectory.at(directory).self(conf, HOST)).isEqualTo(NodeId.of(1));
-        assertThat(NodeDirectory.at(directory).joinInfo(HOST).fingerprint()).isEqualTo(created.fingerprint());
+        assertThat(DataDirectory.at(directory).self(conf, HOST)).isEqualTo(NodeId.of(1));
+        assertThat(DataDirectory.at(directory).joinInfo(HOST).fingerprint()).isEqualTo(created.fingerprint());
         assertThat(progress).hasSize(4);
     }
 
@@ -146,10 +145,10 @@ class ClusterCreationTest {
         Path data = top.resolve("x");
         CreateOptions options = CreateOptions.of("orchard");
         if (chosen == null)
-            assertThatThrownBy(() -> ClusterCreation.create(data, options, named, Clock.systemUTC(), step -> {}))
+            assertThatThrownBy(() -> ClusterCreation.create(DataDirectory.at(data), options, named, step -> {}))
                     .hasMessageContainingAll("give the address of link 0", "10.77.0.1", "172.17.0.1");
         else
-            assertThat(ClusterCreation.create(data, options, named, Clock.systemUTC(), step -> {})
+            assertThat(ClusterCreation.create(DataDirectory.at(data), options, named, step -> {})
                             .conf()
                             .links())
                     .isEqualTo(Map.of(0, new LinkParameter(chosen, 0)));
@@ -171,10 +170,10 @@ class ClusterCreationTest {
         CreateOptions options = CreateOptions.of("orchard").withLink(0, new LinkParameter("10.77.0.1", 0));
         Path data = top.resolve("x");
         if (node == null)
-            assertThatThrownBy(() -> ClusterCreation.create(data, options, named, Clock.systemUTC(), step -> {}))
+            assertThatThrownBy(() -> ClusterCreation.create(DataDirectory.at(data), options, named, step -> {}))
                     .hasMessageContainingAll(host.split("\\.")[0], "another node name");
         else
-            assertThat(ClusterCreation.create(data, options, named, Clock.systemUTC(), step -> {})
+            assertThat(ClusterCreation.create(DataDirectory.at(data), options, named, step -> {})
                             .conf()
                             .nodeName())
                     .isEqualTo(node);
@@ -244,7 +243,7 @@ class ClusterCreationTest {
             String when = fault + " at " + at + ", " + counting.steps().get(at - 1);
             FailingDisk disk = new FailingDisk(HostDisk.of(top), fault, at);
             assertThatThrownBy(() -> createOn(directory, disk)).as(when).isInstanceOf(Killed.class);
-            NodeDirectory left = NodeDirectory.at(directory);
+            DataDirectory left = DataDirectory.at(directory);
             if (left.isInCluster()) {
                 whole++;
                 assertThat(left.readWhole().toClusterConfig().clusterName())
@@ -279,7 +278,7 @@ class ClusterCreationTest {
             FailingDisk disk = new FailingDisk(HostDisk.of(top), Fault.FULL, at);
             if (at == counting.steps().size()) { // the cluster is whole, only the mark of its creation may stay
                 createOn(directory, disk);
-                assertThat(NodeDirectory.at(directory)
+                assertThat(DataDirectory.at(directory)
                                 .readWhole()
                                 .toClusterConfig()
                                 .clusterName())
@@ -291,7 +290,7 @@ class ClusterCreationTest {
                     .isInstanceOfSatisfying(
                             ClusterException.class, e -> assertThat(e.code()).isEqualTo(Code.DATA_DIR_UNUSABLE))
                     .hasMessageContaining("No space left");
-            NodeDirectory left = NodeDirectory.at(directory);
+            DataDirectory left = DataDirectory.at(directory);
             assertThat(left.isInCluster()).as(when).isFalse();
             create(directory, ORCHARD);
             assertThat(left.readWhole().toClusterConfig().clusterName())
@@ -306,10 +305,10 @@ class ClusterCreationTest {
         Created created = create(directory, ORCHARD);
         List<String> said = new ArrayList<>(progress);
         said.add(created.toString());
-        said.add(NodeDirectory.at(directory).joinInfo(HOST).toString());
+        said.add(DataDirectory.at(directory).joinInfo(HOST).toString());
         said.add(new String(
                 Base64.getDecoder()
-                        .decode(NodeDirectory.at(directory).joinInfo(HOST).encode()),
+                        .decode(DataDirectory.at(directory).joinInfo(HOST).encode()),
                 StandardCharsets.UTF_8));
         said.add(Files.readString(directory.resolve("corosync.conf")));
         byte[] key = Files.readAllBytes(directory.resolve("authkey"));
@@ -321,7 +320,7 @@ class ClusterCreationTest {
             Files.writeString(file, text.replaceFirst("MEECAQ|ME4CAQ|MIGHAg|MD4CAQ|MFECAQ", "AAAAAA"));
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--------"));
             try {
-                NodeDirectory.at(directory).readWhole();
+                DataDirectory.at(directory).readWhole();
                 throw new AssertionError("a damaged " + name + " was taken");
             } catch (ClusterException refused) {
                 for (Throwable each = refused; each != null; each = each.getCause()) said.add(each.toString());
@@ -340,11 +339,11 @@ class ClusterCreationTest {
     }
 
     private Created create(Path directory, CreateOptions options) {
-        return ClusterCreation.create(directory, options, HOST, Clock.systemUTC(), progress::add);
+        return ClusterCreation.create(DataDirectory.at(directory), options, HOST, progress::add);
     }
 
     private static void createOn(Path directory, FailingDisk disk) {
-        new ClusterCreation(directory, HOST, Clock.systemUTC(), new SecureRandom(), disk, step -> {}).create(ORCHARD);
+        ClusterCreation.create(DataDirectory.at(directory, disk, Clock.systemUTC()), ORCHARD, HOST, step -> {});
     }
 
     private static Map<String, String> modes(Path directory) throws IOException {

@@ -13,11 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.CreateOptions;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
+import org.quorate.core.join.auth.TokenFile;
 import org.quorate.core.join.client.JoinClient;
 import org.quorate.core.join.client.JoinFailure;
 import org.quorate.core.join.client.JoinFailure.Why;
@@ -126,15 +128,8 @@ class EndedCredentialsTest extends JoinFixture {
     /** Another machine. */
     private JoinClient plum(JoinListener listener) throws IOException {
         return new JoinClient(
-                top.resolve("plum"),
-                new JoinerHost(
-                        SimpleHost.of("plum", "10.77.0.3"),
-                        world.clock,
-                        world.random,
-                        HostDisk.of(top),
-                        Optional.empty(),
-                        JoinWorld.TIMES,
-                        listener));
+                DataDirectory.at(top.resolve("plum"), world.clock),
+                new JoinerHost(SimpleHost.of("plum", "10.77.0.3"), Optional.empty(), JoinWorld.TIMES, listener));
     }
 
     @Test
@@ -142,13 +137,12 @@ class EndedCredentialsTest extends JoinFixture {
         setPassword();
         JoinToken token = world.token();
         Path garden = top.resolve("garden");
-        ClusterCreation.create(garden, CreateOptions.of("garden"), JoinWorld.APPLE, world.clock, step -> {});
+        ClusterCreation.create(
+                DataDirectory.at(garden, world.clock), CreateOptions.of("garden"), JoinWorld.APPLE, step -> {});
         for (String name : new String[] {"join.password", "join.tokens"})
             Files.copy(world.directory.resolve(name), garden.resolve(name));
-        assertThat(new PasswordFile(garden, HostDisk.of(top), world.random).isSet())
-                .isFalse();
-        assertThat(new org.quorate.core.join.auth.TokenFile(garden, HostDisk.of(top), world.clock, world.random)
-                        .isValidFor(token.number(), "anybody"))
+        assertThat(new PasswordFile(DataDirectory.at(garden)).isSet()).isFalse();
+        assertThat(new TokenFile(DataDirectory.at(garden, world.clock)).isValidFor(token.number(), "anybody"))
                 .isFalse();
     }
 }

@@ -2,7 +2,7 @@ package org.quorate.core.join;
 
 import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.Nested;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.server.Admission;
 
 /** The cluster that the tests of joins use decides as a real one does. */
@@ -16,7 +16,7 @@ class FakeAdmissionTest extends JoinFixture {
 
         @Override
         protected X509Certificate apple() {
-            return NodeDirectory.at(world.directory).identity().certificate();
+            return DataDirectory.at(world.directory).certificates().identity().certificate();
         }
 
         @Override

@@ -39,8 +39,8 @@ import org.quorate.JoinInfo;
 import org.quorate.JoinRequest;
 import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.CreateOptions;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.ScramClient;
@@ -70,7 +70,7 @@ class JoinAttackTest extends JoinFixture {
     @AfterEach
     void nothingIsHalfJoined() {
         if (world.cluster.lists("pear"))
-            assertThat(NodeDirectory.at(top.resolve("pear")).isInCluster()).isTrue();
+            assertThat(DataDirectory.at(top.resolve("pear")).isInCluster()).isTrue();
     }
 
     private JoinFailure refused(JoinOptions options, Credential credential) throws IOException {
@@ -78,8 +78,8 @@ class JoinAttackTest extends JoinFixture {
         try {
             world.client(data).join(options, credential);
         } catch (JoinFailure failed) {
-            assertThat(NodeDirectory.at(data).isInCluster()).isFalse();
-            assertThat(NodeDirectory.at(data).isJoinPending()).isFalse();
+            assertThat(DataDirectory.at(data).isInCluster()).isFalse();
+            assertThat(DataDirectory.at(data).isJoinPending()).isFalse();
             return failed;
         }
         throw new AssertionError("joined");
@@ -112,10 +112,10 @@ class JoinAttackTest extends JoinFixture {
         List<String> sentences = new ArrayList<>();
         JoinToken stolen = world.token();
         assertThat(world.tokens.use(stolen.number(), "another joiner")).isTrue();
-        JoinToken unknown = new TokenFile(top, HostDisk.of(top), world.clock, world.random, JoinWorld.ITERATIONS)
-                .issue(Duration.ofHours(1));
+        JoinToken unknown =
+                new TokenFile(DataDirectory.at(top, world.clock), JoinWorld.ITERATIONS).issue(Duration.ofHours(1));
         Clock past = Clock.offset(world.clock, Duration.ofHours(-1));
-        JoinToken ended = new TokenFile(world.directory, HostDisk.of(top), past, world.random, JoinWorld.ITERATIONS)
+        JoinToken ended = new TokenFile(DataDirectory.at(world.directory, past), JoinWorld.ITERATIONS)
                 .issue(Duration.ofMinutes(15));
         for (JoinToken each : List.of(used, stolen, unknown, ended)) {
             world.restart(JoinWorld.LIMITS); // forgets the failures of before
@@ -326,8 +326,10 @@ class JoinAttackTest extends JoinFixture {
         try (JoinConnection member = greeted();
                 ScramClient proof = new ScramClient(
                         JoinWorld.credential(token),
-                        Fingerprint.bytes(
-                                NodeDirectory.at(world.directory).identity().certificate()),
+                        Fingerprint.bytes(DataDirectory.at(world.directory)
+                                .certificates()
+                                .identity()
+                                .certificate()),
                         world.random)) {
             member.send(proof.start());
             member.send(proof.answer((JoinMessage.Challenge) member.receive()).orElseThrow());
@@ -368,9 +370,10 @@ class JoinAttackTest extends JoinFixture {
     @Test
     void aCertificateOfAnotherAuthorityIsRefusedInTheHandshake() throws Exception {
         Path elsewhere = top.resolve("elsewhere");
-        ClusterCreation.create(elsewhere, CreateOptions.of("orchard"), JoinWorld.PEAR, world.clock, step -> {});
-        NodeDirectory files = NodeDirectory.at(elsewhere);
-        Identity foreign = files.identity();
+        ClusterCreation.create(
+                DataDirectory.at(elsewhere, world.clock), CreateOptions.of("orchard"), JoinWorld.PEAR, step -> {});
+        DataDirectory files = DataDirectory.at(elsewhere);
+        Identity foreign = files.certificates().identity();
         assertThatThrownBy(() -> {
                     try (JoinConnection member = JoinConnection.connect(
                             world.server.address(),
@@ -414,15 +417,12 @@ class JoinAttackTest extends JoinFixture {
         AtomicBoolean scarce = new AtomicBoolean();
         world.server.close();
         JoinMember member = new JoinMember(
-                world.directory,
+                DataDirectory.at(world.directory, world.clock),
                 JoinWorld.APPLE,
                 world.cluster,
                 Optional.empty(),
                 world.password,
-                world.tokens,
-                HostDisk.of(top),
-                world.clock,
-                world.random);
+                world.tokens);
         world.server = JoinServer.start(
                 member,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -516,9 +516,10 @@ class JoinAttackTest extends JoinFixture {
     void aMachineInTheMiddleLearnsNothingOfUseEvenIfItsFingerprintWasConfirmed() throws Exception {
         List<JoinMessage> heard = Collections.synchronizedList(new ArrayList<>());
         Path elsewhere = top.resolve("mallory");
-        ClusterCreation.create(elsewhere, CreateOptions.of("orchard"), JoinWorld.APPLE, world.clock, step -> {});
-        NodeDirectory files = NodeDirectory.at(elsewhere);
-        Identity mallory = files.identity();
+        ClusterCreation.create(
+                DataDirectory.at(elsewhere, world.clock), CreateOptions.of("orchard"), JoinWorld.APPLE, step -> {});
+        DataDirectory files = DataDirectory.at(elsewhere);
+        Identity mallory = files.certificates().identity();
         List<JoinMessage> answers = Collections.synchronizedList(new ArrayList<>());
         try (ServerSocket between = new ServerSocket(0, 4, InetAddress.getLoopbackAddress())) {
             Thread relay = JoinWorld.threads().newThread(() -> relayMessages(between, mallory, heard, answers));
@@ -571,7 +572,10 @@ class JoinAttackTest extends JoinFixture {
         JoinToken token = world.token();
         ScramClient first = new ScramClient(
                 JoinWorld.credential(token),
-                Fingerprint.bytes(NodeDirectory.at(world.directory).identity().certificate()),
+                Fingerprint.bytes(DataDirectory.at(world.directory)
+                        .certificates()
+                        .identity()
+                        .certificate()),
                 world.random);
         JoinMessage.Proof recorded;
         try (JoinConnection member = greeted()) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.ClusterException;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.DataDirectory;
+import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.files.ReplicaDirectory;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
@@ -89,7 +88,7 @@ class JoinCrashTest extends JoinFixture {
             Path data = top.resolve("pear" + at);
             // the replica has made its directory, which takes a join two steps
             FailingDisk disk = new FailingDisk(HostDisk.of(top), Fault.POWER_LOSS, at - 2);
-            try (ReplicaDirectory replica = ReplicaDirectory.open(data, HostDisk.of(top), Clock.systemUTC(), false)) {
+            try (FormationDirectory replica = FormationDirectory.open(DataDirectory.at(data), false)) {
                 assertThatThrownBy(() ->
                                 world.client(data, disk, JoinWorld.PEAR).join(world.options(), world.credential()))
                         .isInstanceOf(Killed.class);
@@ -119,7 +118,7 @@ class JoinCrashTest extends JoinFixture {
 
     private static boolean isWhole(Path data) {
         try {
-            NodeDirectory.at(data).readWhole();
+            DataDirectory.at(data).readWhole();
             return true;
         } catch (ClusterException refused) {
             return false;
@@ -127,7 +126,7 @@ class JoinCrashTest extends JoinFixture {
     }
 
     private static void assertNotStartable(Path data, String when) {
-        assertThatThrownBy(() -> NodeDirectory.at(data).readWhole())
+        assertThatThrownBy(() -> DataDirectory.at(data).readWhole())
                 .as(when)
                 .isInstanceOf(ClusterException.class)
                 .hasMessageMatching(".*(join again|create one with createIfAbsent).*");
@@ -281,8 +280,8 @@ class JoinCrashTest extends JoinFixture {
                 .isInstanceOfSatisfying(
                         JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.MEMBER_FAILED))
                 .hasMessageContaining("No space left");
-        assertThat(NodeDirectory.at(data).isInCluster()).isFalse();
-        assertThat(NodeDirectory.at(data).isJoinPending()).isFalse();
+        assertThat(DataDirectory.at(data).isInCluster()).isFalse();
+        assertThat(DataDirectory.at(data).isJoinPending()).isFalse();
         world.restart(JoinWorld.LIMITS);
         world.client(data).join(world.options(), JoinWorld.credential(token));
         world.assertWhole(data, "second try");

@@ -34,9 +34,9 @@ import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.CertificateUpdate;
 import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.CreateOptions;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DirectoryLock;
 import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
@@ -109,7 +109,7 @@ class JoinTest extends JoinFixture {
         assertThat(world.said.get(world.said.size() - 1)).startsWith("JOINED");
         world.await("the token is deleted", () -> world.count(JoinCounter.CONFIRMED) == 1);
         assertThat(world.tokens.count()).isZero();
-        X509Certificate own = NodeDirectory.at(data).identity().certificate();
+        X509Certificate own = DataDirectory.at(data).certificates().identity().certificate();
         assertThat(own.toString()).contains("CN=pear").doesNotContain("10.77.0.2", "pear.garden.org");
         assertThatThrownBy(() -> world.client(data).join(world.options(), world.credential()))
                 .isInstanceOfSatisfying(
@@ -183,13 +183,14 @@ class JoinTest extends JoinFixture {
         assertThat(refused(world.client(data), world.options()))
                 .hasMessageContainingAll("authority expires on 2024-12-29", "'quorate updatecerts'");
         CertificateUpdate.Result updated =
-                CertificateUpdate.run(world.directory, false, JoinWorld.APPLE, Clock.systemUTC());
+                CertificateUpdate.run(DataDirectory.at(world.directory), false, JoinWorld.APPLE);
         assertThat(updated.authorityMade() && updated.certificateMade()).isTrue();
         world.client(data).join(JoinWorld.with(world.options(), updated.fingerprint()), world.credential());
-        assertThatThrownBy(() -> CertificateUpdate.run(data, false, JoinWorld.PEAR, in2050()))
+        assertThatThrownBy(() -> CertificateUpdate.run(DataDirectory.at(data, in2050()), false, JoinWorld.PEAR))
                 .as("two nodes")
                 .hasMessageContaining("'quorate updatecerts --force' on one node, copy the directory ca");
-        assertThat(CertificateUpdate.run(data, true, JoinWorld.PEAR, in2050()).authorityMade())
+        assertThat(CertificateUpdate.run(DataDirectory.at(data, in2050()), true, JoinWorld.PEAR)
+                        .authorityMade())
                 .isTrue();
     }
 
@@ -217,7 +218,7 @@ class JoinTest extends JoinFixture {
         String joined = world.cluster.conf();
         assertThat(blockers(refused(client, right))).contains(Code.CLUSTER_PRESENT);
         assertThatThrownBy(() ->
-                        ClusterCreation.create(data, CreateOptions.of("orchard"), pear, Clock.systemUTC(), step -> {}))
+                        ClusterCreation.create(DataDirectory.at(data), CreateOptions.of("orchard"), pear, step -> {}))
                 .isInstanceOfSatisfying(
                         ClusterException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ClusterException.Code.ALREADY_IN_CLUSTER));
@@ -254,10 +255,9 @@ class JoinTest extends JoinFixture {
             if (step == JoinStep.AUTHENTICATING)
                 world.await("the member has hung up", () -> world.count(JoinCounter.DROPPED_LATE) > 0);
         };
-        var slow = new JoinerHost(
-                JoinWorld.PEAR, world.clock, world.random, HostDisk.of(data), world.probe, JoinWorld.TIMES, slowOnce);
+        var slow = new JoinerHost(JoinWorld.PEAR, world.probe, JoinWorld.TIMES, slowOnce);
         try (Credential password = JoinWorld.credential("blue plums".toCharArray())) {
-            new JoinClient(data, slow).join(world.options(), password);
+            new JoinClient(DataDirectory.at(data, world.clock), slow).join(world.options(), password);
         }
         world.assertWhole(data, "after a second login");
     }
@@ -296,7 +296,7 @@ class JoinTest extends JoinFixture {
     @Test
     void aFormerClusterIsKeptInABackupAndPutBackIfTheJoinFails() throws IOException {
         CreateOptions vineyard = CreateOptions.of("vineyard").withLink(0, new LinkParameter("10.77.0.2", 0));
-        ClusterCreation.create(data, vineyard, JoinWorld.PEAR, world.clock, step -> {});
+        ClusterCreation.create(DataDirectory.at(data, world.clock), vineyard, JoinWorld.PEAR, step -> {});
         Files.writeString(data.resolve("ringid_1"), "12345678");
         Files.createDirectory(
                 data.resolve("quorum"),
@@ -321,7 +321,7 @@ class JoinTest extends JoinFixture {
             Map<String, String> there = modes(kept);
             before.remove("node.lock");
             assertThat(there).isEqualTo(before);
-            assertThat(NodeDirectory.at(kept).readWhole().toClusterConfig().clusterName())
+            assertThat(DataDirectory.at(kept).readWhole().toClusterConfig().clusterName())
                     .isEqualTo("vineyard");
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data.resolve("backup"))))
@@ -333,7 +333,7 @@ class JoinTest extends JoinFixture {
         for (int at = 1; at <= counting.steps().size(); at += 3) {
             String when = "killed at " + at + ", " + counting.steps().get(at - 1);
             Path other = top.resolve("pear" + at);
-            ClusterCreation.create(other, vineyard, JoinWorld.PEAR, world.clock, step -> {});
+            ClusterCreation.create(DataDirectory.at(other, world.clock), vineyard, JoinWorld.PEAR, step -> {});
             Files.createDirectory(other.resolve("quorum"));
             Files.writeString(other.resolve("quorum/memory"), "old");
             Files.writeString(other.resolve("ringid_1"), "12345678");
@@ -342,10 +342,10 @@ class JoinTest extends JoinFixture {
             FailingDisk disk = new FailingDisk(HostDisk.of(other), Fault.KILL_AFTER, at);
             assertThatThrownBy(() -> world.client(other, disk, JoinWorld.PEAR).join(world.forced(), world.credential()))
                     .isInstanceOf(FailingDisk.Killed.class);
-            if (NodeDirectory.at(other).isJoinPending())
-                assertThatThrownBy(() -> NodeDirectory.at(other).readWhole()).hasMessageContaining("join again");
+            if (DataDirectory.at(other).isJoinPending())
+                assertThatThrownBy(() -> DataDirectory.at(other).readWhole()).hasMessageContaining("join again");
             world.client(other).undoInterrupted();
-            assertThat(NodeDirectory.at(other).readWhole().toClusterConfig().clusterName())
+            assertThat(DataDirectory.at(other).readWhole().toClusterConfig().clusterName())
                     .as(when)
                     .isEqualTo(at < last ? "vineyard" : "orchard");
             if (at < last) {
@@ -466,7 +466,7 @@ class JoinTest extends JoinFixture {
         world.client(data).join(world.options(), world.credential());
         List<MemberAddress> apple = List.of(new MemberAddress("apple", world.fingerprint, List.of("127.0.0.1")));
         int port = world.server.address().getPort();
-        RenewClient client = new RenewClient(data, JoinWorld.PEAR, JoinWorld.TIMES);
+        RenewClient client = new RenewClient(DataDirectory.at(data), JoinWorld.PEAR, JoinWorld.TIMES);
         JoinMessage.Current current = client.renew(apple, port);
         assertThat(current.conf()).isEqualTo(world.cluster.conf());
         assertThat(current.key().copy()).isEqualTo(world.cluster.key());
@@ -490,9 +490,11 @@ class JoinTest extends JoinFixture {
                         JoinFailure.class, e -> assertThat(e.why()).isEqualTo(Why.NOT_A_MEMBER));
 
         // It still has the authority's key, and makes itself a new certificate, also one with a member's name.
-        NodeDirectory files = NodeDirectory.at(data);
-        CertificateAuthority stolen =
-                new CertificateAuthority(files.authority(), files.authorityKey().orElseThrow(), world.random);
+        DataDirectory files = DataDirectory.at(data);
+        CertificateAuthority stolen = new CertificateAuthority(
+                files.certificates().authority(),
+                files.certificates().authorityKey().orElseThrow(),
+                world.random);
         KeyPair pair = CertificateAuthority.newKey(world.random);
         X509Certificate forged = stolen.issue(pair.getPublic(), "apple", world.clock.instant());
         for (String name : List.of("node.pem", "node.key")) Files.delete(data.resolve(name));
@@ -532,7 +534,7 @@ class JoinTest extends JoinFixture {
         said.addAll(world.said);
         said.add(log.toString(StandardCharsets.UTF_8));
         said.add(world.server.counters().toString());
-        RenewClient client = new RenewClient(data, JoinWorld.PEAR, JoinWorld.TIMES);
+        RenewClient client = new RenewClient(DataDirectory.at(data), JoinWorld.PEAR, JoinWorld.TIMES);
         JoinMessage.Current current = client.renew(
                 List.of(new MemberAddress("apple", world.fingerprint, List.of("127.0.0.1"))),
                 world.server.address().getPort());
@@ -566,8 +568,9 @@ class JoinTest extends JoinFixture {
     @Test
     void anAskerThatNobodyKnowsGetsNoAnswer() throws Exception {
         Path elsewhere = top.resolve("elsewhere");
-        ClusterCreation.create(elsewhere, CreateOptions.of("orchard"), JoinWorld.PEAR, world.clock, step -> {});
-        RenewClient stranger = new RenewClient(elsewhere, JoinWorld.PEAR, JoinWorld.TIMES);
+        ClusterCreation.create(
+                DataDirectory.at(elsewhere, world.clock), CreateOptions.of("orchard"), JoinWorld.PEAR, step -> {});
+        RenewClient stranger = new RenewClient(DataDirectory.at(elsewhere), JoinWorld.PEAR, JoinWorld.TIMES);
         List<MemberAddress> apple = List.of(new MemberAddress("apple", world.fingerprint, List.of("127.0.0.1")));
         assertThatThrownBy(() -> stranger.renew(apple, world.server.address().getPort()))
                 .isInstanceOfSatisfying(

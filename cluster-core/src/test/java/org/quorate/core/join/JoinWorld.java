@@ -21,9 +21,9 @@ import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LinkParameter;
 import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.CreateOptions;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
@@ -86,14 +86,14 @@ final class JoinWorld implements AutoCloseable {
         CreateOptions options = CreateOptions.of("orchard");
         for (int link = 0; link < addresses.length; link++)
             options = options.withLink(link, new LinkParameter(addresses[link], 0));
-        fingerprint = ClusterCreation.create(directory, options, APPLE, made, step -> {})
+        fingerprint = ClusterCreation.create(DataDirectory.at(directory, made), options, APPLE, step -> {})
                 .fingerprint();
         cluster = new FakeCluster(
                 Files.readString(directory.resolve("corosync.conf")),
                 Files.readAllBytes(directory.resolve("authkey")),
                 "apple",
-                NodeDirectory.at(directory).identity().certificate());
-        info = NodeDirectory.at(directory).joinInfo(APPLE);
+                DataDirectory.at(directory).certificates().identity().certificate());
+        info = DataDirectory.at(directory).joinInfo(APPLE);
         server = start(HostDisk.of(directory), cluster, LIMITS, 0);
     }
 
@@ -110,12 +110,13 @@ final class JoinWorld implements AutoCloseable {
 
     JoinServer start(Disk disk, Admission admission, JoinLimits limits, int port) {
         tokens = hasRealCost
-                ? new TokenFile(directory, disk, clock, random)
-                : new TokenFile(directory, disk, clock, random, ITERATIONS);
+                ? new TokenFile(DataDirectory.at(directory, disk, clock))
+                : new TokenFile(DataDirectory.at(directory, disk, clock), ITERATIONS);
         password = hasRealCost
-                ? new PasswordFile(directory, disk, random)
-                : new PasswordFile(directory, disk, random, ITERATIONS);
-        JoinMember member = new JoinMember(directory, APPLE, admission, probes, password, tokens, disk, clock, random);
+                ? new PasswordFile(DataDirectory.at(directory, disk, Clock.systemUTC()))
+                : new PasswordFile(DataDirectory.at(directory, disk, Clock.systemUTC()), ITERATIONS);
+        JoinMember member =
+                new JoinMember(DataDirectory.at(directory, disk, clock), APPLE, admission, probes, password, tokens);
         return JoinServer.start(
                 member, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), limits, threads());
     }
@@ -164,9 +165,8 @@ final class JoinWorld implements AutoCloseable {
 
     JoinClient client(Path data, Disk disk, SimpleHost host) {
         return new JoinClient(
-                data,
-                new JoinerHost(
-                        host, clock, random, disk, probe, TIMES, (step, sentence) -> said.add(step + ": " + sentence)));
+                DataDirectory.at(data, disk, clock),
+                new JoinerHost(host, probe, TIMES, (step, sentence) -> said.add(step + ": " + sentence)));
     }
 
     long count(JoinCounter counter) {
@@ -187,13 +187,14 @@ final class JoinWorld implements AutoCloseable {
 
     /** Everything fits: pear is a member, has a whole directory, and nothing is left over on either side. */
     void assertWhole(Path data, String when) throws IOException {
-        NodeDirectory node = NodeDirectory.at(data);
+        DataDirectory node = DataDirectory.at(data);
         CorosyncConf conf = node.readWhole();
         assertThat(conf.toClusterConfig().clusterName()).as(when).isEqualTo("orchard");
         assertThat(node.self(conf, PEAR).value()).as(when).isEqualTo(2);
         assertThat(cluster.fingerprints())
                 .as(when)
-                .containsEntry("pear", Fingerprint.of(node.identity().certificate()))
+                .containsEntry(
+                        "pear", Fingerprint.of(node.certificates().identity().certificate()))
                 .hasSize(2);
         assertThat(Files.readAllBytes(data.resolve("authkey"))).as(when).isEqualTo(cluster.key());
         assertThat(Files.readString(data.resolve("corosync.conf"))).as(when).isEqualTo(cluster.conf());

@@ -12,8 +12,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.client.JoinClient;
 import org.quorate.core.join.client.JoinFailure;
@@ -38,18 +37,15 @@ class SecretJoinTest extends InquiryFixture {
     @BeforeEach
     void open() throws IOException {
         world = closing(new JoinWorld(top));
-        apple = closing(
-                new TestReplica("apple", NodeDirectory.at(world.directory).identity()));
+        apple = closing(new TestReplica(
+                "apple", DataDirectory.at(world.directory).certificates().identity()));
         apple.port.serve(new JoinMember(
-                world.directory,
+                DataDirectory.at(world.directory, world.clock),
                 JoinWorld.APPLE,
                 world.cluster,
                 world.probes,
                 world.password,
-                world.tokens,
-                HostDisk.of(world.directory),
-                world.clock,
-                world.random));
+                world.tokens));
         options = JoinOptions.through(apple.address(), apple.key());
         data = top.resolve("pear");
         client = world.client(data);
@@ -65,7 +61,8 @@ class SecretJoinTest extends InquiryFixture {
     }
 
     private String keyIn(Path directory) {
-        return Fingerprint.ofKey(NodeDirectory.at(directory).identity().certificate());
+        return Fingerprint.ofKey(
+                DataDirectory.at(directory).certificates().identity().certificate());
     }
 
     @Test
@@ -89,7 +86,7 @@ class SecretJoinTest extends InquiryFixture {
         world.client(next).join(options, secret);
         world.assertWhole(next, "after the replacement");
         assertThat(world.cluster.config().revoked()).containsExactly(keyIn(data));
-        RenewClient replaced = new RenewClient(data, JoinWorld.PEAR, JoinWorld.TIMES);
+        RenewClient replaced = new RenewClient(DataDirectory.at(data), JoinWorld.PEAR, JoinWorld.TIMES);
         assertRefused(() -> replaced.renew(apple.presence()), Why.NOT_A_MEMBER, "removed");
     }
 

@@ -2,7 +2,6 @@ package org.quorate.core.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -17,8 +16,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ClusterCreation;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.CreateOptions;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.AdmissionContract;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.reconfig.ChangeService;
@@ -42,14 +40,13 @@ class ClusterAdmissionTest extends AdmissionContract {
         LocalHost host = new SystemHost();
         Clock clock = Clock.systemUTC();
         ClusterCreation.create(
-                folder,
+                DataDirectory.at(folder, clock),
                 CreateOptions.of("orchard")
                         .withNodeName("apple")
                         .withLink(0, new LinkParameter("127.0.0.31", 0, FreePort.udp())),
                 host,
-                clock,
                 step -> {});
-        StoredNode read = StoredNode.read(NodeDirectory.at(folder), host);
+        StoredNode read = StoredNode.read(DataDirectory.at(folder), host);
         node = NewNode.of(read.config(), read.self())
                 .key(ConfFile.key(read.conf()))
                 .dataDir(folder)
@@ -60,14 +57,7 @@ class ClusterAdmissionTest extends AdmissionContract {
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
         changes = new ChangeService(
-                new NodeCluster(node),
-                Optional.empty(),
-                folder,
-                host,
-                HostDisk.of(folder),
-                clock,
-                new SecureRandom(),
-                why -> {});
+                new NodeCluster(node), Optional.empty(), DataDirectory.at(folder, clock), host, why -> {});
         admission = new ClusterAdmission(changes, node.runtime()::status, host);
         Await.until(Duration.ofSeconds(60), "changes are possible", () -> "", admission::isCurrent);
     }
@@ -85,7 +75,7 @@ class ClusterAdmissionTest extends AdmissionContract {
 
     @Override
     protected X509Certificate apple() {
-        return NodeDirectory.at(top.resolve("apple")).identity().certificate();
+        return DataDirectory.at(top.resolve("apple")).certificates().identity().certificate();
     }
 
     @Override

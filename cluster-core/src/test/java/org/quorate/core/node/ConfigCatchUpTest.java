@@ -27,10 +27,10 @@ import org.quorate.ClusterException;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.TestReplica;
@@ -45,7 +45,6 @@ import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.join.server.JoinServer;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Fingerprint;
-import org.quorate.core.reconfig.ChangeFiles;
 import org.quorate.core.system.SystemHost;
 
 /** What a node puts into its folder when the others have changed something while it was away. */
@@ -117,7 +116,7 @@ class ConfigCatchUpTest {
         Files.setPosixFilePermissions(apple.resolve("ring.key"), PosixFilePermissions.fromString("r--------"));
         try (JoinServer server = serve(new Stored(apple))) {
             ConfigCatchUp renewal = new ConfigCatchUp(
-                    pear, new SystemHost(), Clock.systemUTC(), server.address().getPort());
+                    DataDirectory.at(pear), new SystemHost(), server.address().getPort());
             assertThat(renewal.renew()).isTrue();
             for (String name : List.of("corosync.conf", "roster.json", "ring.key"))
                 assertThat(pear.resolve(name)).as(name).hasSameBinaryContentAs(apple.resolve(name));
@@ -158,7 +157,7 @@ class ConfigCatchUpTest {
             }
         };
         long begin = System.nanoTime();
-        assertThat(new ConfigCatchUp(pear, slow, Clock.systemUTC(), 5404).renew())
+        assertThat(new ConfigCatchUp(DataDirectory.at(pear), slow, 5404).renew())
                 .isFalse();
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(30));
         over.countDown();
@@ -170,15 +169,16 @@ class ConfigCatchUpTest {
         cluster.make(folder, name, "");
         Files.move(folder.resolve("authkey"), folder.resolve("ring.key"));
         write(folder, version, "127.0.0.1");
-        TestReplica replica = new TestReplica(name, NodeDirectory.at(folder).identity());
-        replica.cluster = Fingerprint.of(NodeDirectory.at(pear).authority());
+        TestReplica replica =
+                new TestReplica(name, DataDirectory.at(folder).certificates().identity());
+        replica.cluster = Fingerprint.of(DataDirectory.at(pear).certificates().authority());
         replica.port.serve(member(new Stored(folder)));
         return replica;
     }
 
     /** Asks the replicas, again if a busy machine has made them late, and returns pear's version. */
     private long versionAfterAsking(long wanted, TestReplica... replicas) {
-        ConfigCatchUp renewal = new ConfigCatchUp(pear, new SystemHost(), Clock.systemUTC(), 0);
+        ConfigCatchUp renewal = new ConfigCatchUp(DataDirectory.at(pear), new SystemHost(), 0);
         long version = 0;
         for (int attempt = 0; attempt < 5 && version < wanted; attempt++) {
             renewal.renew(Stream.of(replicas).map(TestReplica::presence).toList());
@@ -202,7 +202,7 @@ class ConfigCatchUpTest {
         try (TestReplica outdated = replica("outdated", folders, 3);
                 TestReplica writable = replica("writable", folders, 5)) {
             writable.isWritable = true;
-            ConfigCatchUp renewal = new ConfigCatchUp(pear, new SystemHost(), Clock.systemUTC(), 0);
+            ConfigCatchUp renewal = new ConfigCatchUp(DataDirectory.at(pear), new SystemHost(), 0);
             int late = 0; // only on a busy machine
             while (!renewal.renew(List.of(outdated.presence(), writable.presence())))
                 assertThat(++late).isLessThan(5);
@@ -214,7 +214,8 @@ class ConfigCatchUpTest {
     void aReplicaWithACertificateOfAnotherAuthorityIsNotBelieved() throws IOException {
         write(pear, 3, "127.0.0.1");
         try (TestReplica foreign = replica("foreign", new NodeDirectories(), 9)) {
-            assertThatThrownBy(() -> new RenewClient(pear, new SystemHost(), JoinTimes.USUAL).renew(foreign.presence()))
+            assertThatThrownBy(() -> new RenewClient(DataDirectory.at(pear), new SystemHost(), JoinTimes.USUAL)
+                            .renew(foreign.presence()))
                     .isInstanceOfSatisfying(
                             JoinFailure.class, e -> assertThat(e.why()).isEqualTo(JoinFailure.Why.FINGERPRINT_WRONG));
             assertThat(versionAfterAsking(3, foreign)).isEqualTo(3);
@@ -240,15 +241,12 @@ class ConfigCatchUpTest {
         SecureRandom random = new SecureRandom();
         Disk disk = HostDisk.of(folder);
         return new JoinMember(
-                folder,
+                DataDirectory.at(folder, disk, Clock.systemUTC()),
                 new SystemHost(),
                 cluster,
                 Optional.empty(),
-                new PasswordFile(folder, disk, random),
-                new TokenFile(folder, disk, Clock.systemUTC(), random),
-                disk,
-                Clock.systemUTC(),
-                random);
+                new PasswordFile(DataDirectory.at(folder, disk, Clock.systemUTC())),
+                new TokenFile(DataDirectory.at(folder, disk, Clock.systemUTC())));
     }
 
     private static JoinServer serve(Stored cluster) throws IOException {
@@ -270,7 +268,7 @@ class ConfigCatchUpTest {
         @Override
         public StoredConfig.WithKey configWithKey() {
             try {
-                return new ChangeFiles(folder, HostDisk.of(folder), Clock.systemUTC()).readWithKey();
+                return DataDirectory.at(folder).config().readWithKey();
             } catch (IOException unreadable) {
                 throw new AssertionError(unreadable);
             }

@@ -37,7 +37,7 @@ import org.quorate.LockOptions;
 import org.quorate.NodeStream;
 import org.quorate.Registration;
 import org.quorate.StoreEntry;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.testkit.LoopbackAddress;
 
@@ -189,13 +189,13 @@ class FormedClusterTest {
             replicas.form();
             replicas.stop("app-0");
             Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(725));
-            NodeDirectory directory = NodeDirectory.at(top.resolve("app-0"));
-            assertThat(directory.warnings(later)).isNotEmpty();
+            DataDirectory directory = DataDirectory.at(top.resolve("app-0"));
+            assertThat(directory.certificates().warnings(later)).isNotEmpty();
 
             replicas.start("app-0", replicas.builder("app-0", replicas.seeds.get(0), later));
             replicas.awaitWhole();
 
-            assertThat(directory.warnings(later)).isEmpty();
+            assertThat(directory.certificates().warnings(later)).isEmpty();
         }
     }
 

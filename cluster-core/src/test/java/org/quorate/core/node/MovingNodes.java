@@ -22,12 +22,14 @@ import org.quorate.NodeId;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ClusterCreation;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.client.JoinClient;
 import org.quorate.core.join.client.JoinOptions;
 import org.quorate.core.join.client.JoinResult;
+import org.quorate.core.join.client.JoinTimes;
+import org.quorate.core.join.client.JoinerHost;
 import org.quorate.core.join.client.LinkProbe;
 import org.quorate.core.join.probe.JoinerProbe;
 import org.quorate.core.join.wire.ProbePlan;
@@ -108,24 +110,22 @@ final class MovingNodes implements AutoCloseable {
 
     private NodeEnvironment environment(String name, int joinPort) {
         return new NodeEnvironment(
-                directory(name),
+                DataDirectory.at(directory(name)),
                 name,
                 OptionalInt.empty(),
                 OptionalInt.empty(),
                 InitialConf.TOKEN_COEFFICIENT_MILLIS,
                 List.of(),
                 Optional.of(new NodeEnvironment.JoinAddress("127.0.0.1", joinPort)),
-                host,
-                Clock.systemUTC());
+                host);
     }
 
     /** Creates a cluster on the first node, and lets the others join it one by one. */
     void form(String... names) {
         ClusterCreation.create(
-                directory(names[0]),
+                DataDirectory.at(directory(names[0])),
                 environment(names[0], 0).newCluster("orders").withPlaceholder(),
                 host,
-                Clock.systemUTC(),
                 step -> {});
         start(names[0], freeAddress());
         awaitReady();
@@ -157,7 +157,9 @@ final class MovingNodes implements AutoCloseable {
                 Credential credential = Credential.token(parsed)) {
             LinkProbe real = new JoinerProbe(new KnetTransport());
             LinkProbe probe = (plan, own, limit) -> real.probe(diversion.apply(plan), own, limit);
-            return JoinClient.of(directory(name), host, Clock.systemUTC(), Optional.of(probe), (step, message) -> {})
+            return new JoinClient(
+                            DataDirectory.at(directory(name)),
+                            new JoinerHost(host, Optional.of(probe), JoinTimes.USUAL, (step, message) -> {}))
                     .join(change.apply(environment.join(request)), credential);
         }
     }
@@ -177,8 +179,8 @@ final class MovingNodes implements AutoCloseable {
         AddressTable table = new AddressTable(address);
         for (Node other : running.values()) table.put(other.id(), other.table().own());
         int joinPort = FreePort.tcp();
-        StoredNode stored = StoredNode.read(NodeDirectory.at(directory(name)), host);
-        NodeSettings settings = stored.settings(directory(name), 1).withAddresses(table);
+        StoredNode stored = StoredNode.read(DataDirectory.at(directory(name)), host);
+        NodeSettings settings = stored.settings(1).withAddresses(table);
         NodeParts parts = NodeParts.build(
                 settings, RuntimeOptions.DEFAULT.withHost(host), LeaseSettings.DEFAULT, Clock.systemUTC());
         NodeMaintenance maintenance = new NodeMaintenance(environment(name, joinPort), stored, parts, Optional.empty());

@@ -34,7 +34,7 @@ import org.quorate.Lease;
 import org.quorate.LinkStatus;
 import org.quorate.NodeId;
 import org.quorate.core.config.LinkParameter;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.client.JoinResult;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.system.OwnThread;
@@ -204,7 +204,7 @@ class MovingNodesTest {
                         nodes.join("b", "a", options -> options.withLink(0, new LinkParameter("127.0.0.1", 0))))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining("the nodes of this cluster have changing addresses");
-        assertThat(NodeDirectory.at(nodes.directory("b")).isInCluster()).isFalse();
+        assertThat(DataDirectory.at(nodes.directory("b")).isInCluster()).isFalse();
     }
 
     /** The recording is made by giving node b the recorder's address as that of node a. */

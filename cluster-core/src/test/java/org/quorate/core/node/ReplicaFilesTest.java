@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.core.config.FormationPhase;
 import org.quorate.core.config.InitialConf;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.ReplicaDirectory;
+import org.quorate.core.files.DataDirectory;
+import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.files.ReplicaMemory;
 import org.quorate.core.formation.engine.FormationInput.Became;
 import org.quorate.core.system.SystemHost;
@@ -28,17 +28,16 @@ class ReplicaFilesTest {
     private ReplicaFiles open() throws IOException {
         Clock clock = Clock.systemUTC();
         NodeEnvironment environment = new NodeEnvironment(
-                dataDir,
+                DataDirectory.at(dataDir, clock),
                 "app-0",
                 OptionalInt.empty(),
                 OptionalInt.empty(),
                 InitialConf.TOKEN_COEFFICIENT_MILLIS,
                 List.of(),
                 Optional.empty(),
-                new SystemHost(),
-                clock);
+                new SystemHost());
         return new ReplicaFiles(
-                ReplicaDirectory.open(dataDir, HostDisk.of(dataDir), clock, false),
+                FormationDirectory.open(DataDirectory.at(dataDir, clock), false),
                 new ReplicaMemory(5404, List.of(), Map.of()),
                 environment,
                 "orders");

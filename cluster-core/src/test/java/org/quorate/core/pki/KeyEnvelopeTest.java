@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeDirectories;
-import org.quorate.core.files.NodeDirectory;
 
 /** A sealed key is for those that it was sealed for, and whole or nothing. */
 class KeyEnvelopeTest {
@@ -67,10 +67,12 @@ class KeyEnvelopeTest {
     void everybodyItIsForReadsItAndNobodyElseThoughOfTheSameCluster() {
         byte[] envelope = KeyEnvelope.seal(secret, List.of(apple, pear), random);
         assertThat(KeyEnvelope.open(
-                        envelope, NodeDirectory.at(temp.resolve("apple")).identity()))
+                        envelope,
+                        DataDirectory.at(temp.resolve("apple")).certificates().identity()))
                 .isEqualTo(secret);
         assertThat(KeyEnvelope.open(
-                        envelope, NodeDirectory.at(temp.resolve("pear")).identity()))
+                        envelope,
+                        DataDirectory.at(temp.resolve("pear")).certificates().identity()))
                 .isEqualTo(secret);
         assertUnusable(envelope, "plum");
     }
@@ -78,13 +80,14 @@ class KeyEnvelopeTest {
     @Test
     void aNodeOpensWhatWasSealedForTheCertificateThatItHadBeforeARenewal() {
         byte[] envelope = KeyEnvelope.seal(secret, List.of(apple, pear), random);
-        NodeDirectory directory = NodeDirectory.at(temp.resolve("pear"));
+        DataDirectory directory = DataDirectory.at(temp.resolve("pear"));
         CertificateAuthority authority = CertificateAuthority.create("orchard", Instant.now(), random);
-        X509Certificate renewed =
-                authority.issue(directory.identity().certificate().getPublicKey(), "pear", Instant.now());
-        assertThat(KeyEnvelope.open(envelope, renewed, directory.nodeKey())).isEqualTo(secret);
+        X509Certificate renewed = authority.issue(
+                directory.certificates().identity().certificate().getPublicKey(), "pear", Instant.now());
+        assertThat(KeyEnvelope.open(envelope, renewed, directory.certificates().nodeKey()))
+                .isEqualTo(secret);
 
-        X509Certificate former = directory.identity().certificate();
+        X509Certificate former = directory.certificates().identity().certificate();
         assertThat(Fingerprint.matches(Fingerprint.ofKey(former), renewed)).isTrue();
         assertThat(Fingerprint.matches(Fingerprint.of(former), former))
                 .as("files of older versions have the fingerprints of certificates")
@@ -111,7 +114,8 @@ class KeyEnvelopeTest {
         byte[] envelope = KeyEnvelope.seal(secret, List.of(apple, Pem.string(old)), random);
         assertThat(KeyEnvelope.open(envelope, old, pair.getPrivate())).isEqualTo(secret);
         assertThat(KeyEnvelope.open(
-                        envelope, NodeDirectory.at(temp.resolve("apple")).identity()))
+                        envelope,
+                        DataDirectory.at(temp.resolve("apple")).certificates().identity()))
                 .isEqualTo(secret);
     }
 
@@ -119,7 +123,7 @@ class KeyEnvelopeTest {
     @Test
     void envelopesAreThoseOfBouncyCastlesCms() throws Exception {
         Provider provider = new BouncyCastleProvider();
-        Identity own = NodeDirectory.at(temp.resolve("pear")).identity();
+        Identity own = DataDirectory.at(temp.resolve("pear")).certificates().identity();
         KeyPair ephemeral = CertificateAuthority.newKey(random);
         CMSAuthEnvelopedDataGenerator generator = new CMSAuthEnvelopedDataGenerator();
         generator.addRecipientInfoGenerator(new JceKeyAgreeRecipientInfoGenerator(
@@ -128,7 +132,10 @@ class KeyEnvelopeTest {
                         ephemeral.getPublic(),
                         CMSAlgorithm.AES256_WRAP)
                 .setProvider(provider)
-                .addRecipient(NodeDirectory.at(temp.resolve("apple")).identity().certificate())
+                .addRecipient(DataDirectory.at(temp.resolve("apple"))
+                        .certificates()
+                        .identity()
+                        .certificate())
                 .addRecipient(own.certificate()));
         byte[] theirs = generator
                 .generate(new CMSProcessableByteArray(secret), (OutputAEADEncryptor)
@@ -180,7 +187,10 @@ class KeyEnvelopeTest {
     private void assertNotRead(byte[] envelope) {
         try {
             assertThat(KeyEnvelope.open(
-                            envelope, NodeDirectory.at(temp.resolve("apple")).identity()))
+                            envelope,
+                            DataDirectory.at(temp.resolve("apple"))
+                                    .certificates()
+                                    .identity()))
                     .isEqualTo(secret);
         } catch (ClusterException refused) {
             assertThat(refused.code()).isEqualTo(Code.KEY_UNUSABLE);
@@ -189,7 +199,8 @@ class KeyEnvelopeTest {
 
     private void assertUnusable(byte[] envelope, String node) {
         assertThatThrownBy(() -> KeyEnvelope.open(
-                        envelope, NodeDirectory.at(temp.resolve(node)).identity()))
+                        envelope,
+                        DataDirectory.at(temp.resolve(node)).certificates().identity()))
                 .isInstanceOfSatisfying(
                         ClusterException.class,
                         refused -> assertThat(refused.code()).isEqualTo(Code.KEY_UNUSABLE));

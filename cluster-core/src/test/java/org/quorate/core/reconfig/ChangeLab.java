@@ -44,9 +44,11 @@ import org.quorate.View;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ConfFile;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.NodeDirectories;
+import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Roster;
 import org.quorate.core.node.NodeCluster;
 import org.quorate.core.node.NodeParts;
@@ -90,7 +92,7 @@ final class ChangeLab implements AutoCloseable {
         }
         ClusterConfig config = CorosyncConf.parse(conf, "test").toClusterConfig();
         Roster roster = new Roster(1, "", 0, entries, new TreeSet<>(), List.of(), Optional.empty()).next(config, conf);
-        for (int id = 1; id <= count; id++) Files.write(of(id).resolve(ChangeFiles.ROSTER), roster.text());
+        for (int id = 1; id <= count; id++) Files.write(of(id).resolve(NodeFiles.ROSTER), roster.text());
     }
 
     private String conf(int count) {
@@ -159,7 +161,7 @@ final class ChangeLab implements AutoCloseable {
     }
 
     void start(int id, Disk disk) throws IOException {
-        ChangeFiles files = new ChangeFiles(of(id), disk, Clock.systemUTC());
+        DataDirectory files = DataDirectory.at(of(id), disk, Clock.systemUTC());
         Path file = of(id).resolve("corosync.conf");
         CorosyncConf conf = ConfFile.read(file);
         byte[] key = ConfFile.key(conf);
@@ -184,7 +186,6 @@ final class ChangeLab implements AutoCloseable {
                         old.contains(id) ? Optional.empty() : Optional.of(new Mistaken(id, node.probes())),
                         files,
                         new BoastfulHost(),
-                        new SecureRandom(),
                         Duration.ofSeconds(12),
                         why -> removed.add(id + ": " + why)));
     }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
+import org.quorate.core.files.CommittedConfig;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.SealedDevice;
 import org.quorate.core.formats.Samples;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +18,9 @@ import org.quorate.RequestHandler;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.CommittedConfig;
+import org.quorate.core.files.ConfigFiles;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeDirectories;
 import org.quorate.core.files.Roster;
 import org.quorate.core.store.tree.Outcome;
@@ -45,7 +46,7 @@ class ConfigKeeperTest {
     private long runningVersionAfterAddition(String address) throws IOException {
         Path directory = folder.resolve("n2");
         new NodeDirectories().make(directory, "n2", conf(2, address));
-        ChangeFiles files = new ChangeFiles(directory, HostDisk.of(directory), Clock.systemUTC());
+        ConfigFiles files = DataDirectory.at(directory).config();
         Member member = new Member(files);
         String next = conf(3, address);
         Roster roster =
@@ -74,11 +75,11 @@ class ConfigKeeperTest {
 
     /** Node 2, in a ring with node 1. */
     private static final class Member implements ChangeCluster {
-        private final ChangeFiles files;
+        private final ConfigFiles files;
         private Tree store = Tree.EMPTY;
         private long running;
 
-        Member(ChangeFiles files) {
+        Member(ConfigFiles files) {
             this.files = files;
             this.running = files.read().version();
         }

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.NodeDirectories;
+import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.Roster;
 import org.quorate.core.join.MemoryFolders;
 import org.quorate.core.reconfig.SimulatedConfigs.Sabotage;
@@ -67,7 +68,7 @@ class ConfigSimulationTest {
         Roster roster = new Roster(1, "", 0, entries, new TreeSet<>(), List.of(), Optional.empty())
                 .next(CorosyncConf.parse(conf.toString(), "test").toClusterConfig(), conf.toString());
         for (Path each : templates)
-            Files.writeString(each.resolve(ChangeFiles.ROSTER), new String(roster.text(), StandardCharsets.UTF_8));
+            Files.writeString(each.resolve(NodeFiles.ROSTER), new String(roster.text(), StandardCharsets.UTF_8));
     }
 
     private SimulatedConfigs run(long seed, Sabotage sabotage) throws Throwable {

@@ -38,6 +38,7 @@ import org.quorate.CryptoConfig;
 import org.quorate.Progress;
 import org.quorate.core.config.CandidateNode;
 import org.quorate.core.config.ConfEdit;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Digests;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
@@ -377,7 +378,7 @@ class LiveChangesTest {
             lab.startAll();
             get(lab.service(2).leave(PLAIN));
             lab.stop(2);
-            Path backup = new ChangeFiles(lab.of(2), HostDisk.of(lab.of(2)), java.time.Clock.systemUTC()).setAside();
+            Path backup = DataDirectory.at(lab.of(2)).setAside();
             assertThat(lab.of(2).resolve("corosync.conf")).doesNotExist();
             assertThat(backup.resolve("corosync.conf")).exists();
             assertThat(backup.resolve("node.key")).exists();

@@ -35,7 +35,10 @@ import org.quorate.RequestHandler;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
 import org.quorate.core.config.ConfEdit;
+import org.quorate.core.files.CommittedConfig;
 import org.quorate.core.files.ConfFile;
+import org.quorate.core.files.ConfigFiles;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.files.StoredConfig;
@@ -251,7 +254,7 @@ final class SimulatedConfigs {
 
     private final class Node implements ChangeCluster {
         final int id;
-        final ChangeFiles files;
+        final ConfigFiles files;
         ConfigChange.Context context;
         int partition;
         boolean isUp;
@@ -265,7 +268,8 @@ final class SimulatedConfigs {
 
         Node(int id, Path directory) throws IOException {
             this.id = id;
-            this.files = new ChangeFiles(directory, new DangerousDisk(HostDisk.of(directory), this), Clock.systemUTC());
+            this.files = DataDirectory.at(directory, new DangerousDisk(HostDisk.of(directory), this), Clock.systemUTC())
+                    .config();
             this.keeper = newKeeper();
             this.context = newContext();
         }

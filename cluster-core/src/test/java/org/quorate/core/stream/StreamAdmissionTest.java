@@ -33,7 +33,7 @@ import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.StreamOptions;
 import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.json.StrictJson.Malformed;
@@ -216,7 +216,7 @@ class StreamAdmissionTest {
                     .node(NodeConfig.of(1, "registered", "127.0.0.1"))
                     .build();
             StreamKeys keys = new StreamKeys(NodeId.of(1), () -> config);
-            keys.useRoster(NodeDirectory.at(directory), () -> stored);
+            keys.useRoster(DataDirectory.at(directory), () -> stored);
             keys.check(NodeId.of(1), keyOf(OWN));
             assertThatThrownBy(() -> keys.check(NodeId.of(1), "new")).hasMessageContaining("but the roster has");
             assertThatThrownBy(() -> keys.check(NodeId.of(2), keyOf(OTHER))).hasMessageContaining("removed");

@@ -21,7 +21,7 @@ import java.util.Set;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.core.files.Disk;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
@@ -66,16 +66,16 @@ public final class PasswordFile {
     private volatile boolean reported;
 
     /** Manages the password of the member in {@code directory}. */
-    public PasswordFile(Path directory, Disk disk, SecureRandom random) {
-        this(directory, disk, random, ITERATIONS);
+    public PasswordFile(DataDirectory directory) {
+        this(directory, ITERATIONS);
     }
 
     /** Hashes new passwords with {@code iterations}. Joining nodes refuse fewer than their {@link Credential} requires. */
-    public PasswordFile(Path directory, Disk disk, SecureRandom random, int iterations) {
-        this.directory = directory;
-        this.file = directory.resolve(NAME);
-        this.disk = new DurableFiles(disk);
-        this.random = random;
+    public PasswordFile(DataDirectory directory, int iterations) {
+        this.directory = directory.path();
+        this.file = directory.path().resolve(NAME);
+        this.disk = new DurableFiles(directory.disk());
+        this.random = directory.random();
         this.iterations = iterations;
     }
 

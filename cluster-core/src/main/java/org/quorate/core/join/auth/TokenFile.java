@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
-import org.quorate.core.files.Disk;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
 import org.quorate.core.files.NodeFiles;
@@ -60,17 +60,17 @@ public final class TokenFile {
     private boolean reported;
 
     /** Manages the tokens of the member in {@code directory}. */
-    public TokenFile(Path directory, Disk disk, Clock clock, SecureRandom random) {
-        this(directory, disk, clock, random, ITERATIONS);
+    public TokenFile(DataDirectory directory) {
+        this(directory, ITERATIONS);
     }
 
     /** Hashes new tokens with {@code iterations}, which the {@link Credential} of a joining node has to expect. */
-    public TokenFile(Path directory, Disk disk, Clock clock, SecureRandom random, int iterations) {
-        this.directory = directory;
-        this.file = directory.resolve(NAME);
-        this.disk = new DurableFiles(disk);
-        this.clock = clock;
-        this.random = random;
+    public TokenFile(DataDirectory directory, int iterations) {
+        this.directory = directory.path();
+        this.file = directory.path().resolve(NAME);
+        this.disk = new DurableFiles(directory.disk());
+        this.clock = directory.clock();
+        this.random = directory.random();
         this.iterations = iterations;
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,7 +26,7 @@ import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Placeholder;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.client.JoinFailure.Why;
@@ -41,6 +40,7 @@ import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.pki.Signatures;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.SoftwareVersion;
 import org.slf4j.Logger;
@@ -55,7 +55,7 @@ final class JoinAttempt {
 
     private static final int LOGINS = 3;
 
-    private final Path directory;
+    private final DataDirectory directory;
     private final JoinerHost joiner;
     private final JoinJournal journal;
     private final JoinOptions options;
@@ -65,7 +65,7 @@ final class JoinAttempt {
     private final List<ProbeReport> unusable = new ArrayList<>();
 
     JoinAttempt(
-            Path directory,
+            DataDirectory directory,
             JoinerHost joiner,
             JoinJournal journal,
             JoinOptions options,
@@ -86,7 +86,7 @@ final class JoinAttempt {
                 .ifPresent(problems::add);
         PreflightCheck own = PreflightCheck.of(directory, options, joiner.host());
         problems.addAll(own.problems());
-        JoinKey key = journal.key(joiner.random());
+        JoinKey key = journal.key(directory.random());
         Optional<MemberConnection> connection = Optional.empty();
         try {
             connection = Optional.of(logIn());
@@ -132,7 +132,7 @@ final class JoinAttempt {
 
     private MemberConnection open(Target target) {
         return MemberConnection.open(
-                target, Optional.empty(), options.clusterName(), joiner.host(), joiner.times(), joiner.random());
+                target, Optional.empty(), options.clusterName(), joiner.host(), joiner.times(), directory.random());
     }
 
     /** Connects to get the member's certificate, disconnects, and asks whether it is the right one. */
@@ -182,7 +182,7 @@ final class JoinAttempt {
     }
 
     private void checkClock(MemberConnection connection) {
-        long behind = connection.welcome().clockMillis() - joiner.clock().millis();
+        long behind = connection.welcome().clockMillis() - directory.clock().millis();
         if (Math.abs(behind) <= MOST_SKEW.toMillis()) return;
         problems.add(Problem.of(
                 Code.CLOCK_SKEW,
@@ -197,7 +197,7 @@ final class JoinAttempt {
         joiner.step(
                 JoinStep.AUTHENTICATING,
                 "authenticating to " + connection.welcome().node());
-        connection.authenticate(credential, joiner.random());
+        connection.authenticate(credential, directory.random());
     }
 
     private void probe(Optional<ProbePlan> plan, PreflightCheck own) {
@@ -270,7 +270,7 @@ final class JoinAttempt {
             result = write(connection, node, key);
         } catch (IOException failed) {
             undo(connection);
-            throw JoinFailure.unusable(directory, failed);
+            throw JoinFailure.unusable(directory.path(), failed);
         } catch (RuntimeException refused) {
             undo(connection);
             throw refused;
@@ -292,7 +292,7 @@ final class JoinAttempt {
     private JoinResult write(MemberConnection connection, String node, JoinKey key) throws IOException {
         if (journal.hasFormerState())
             joiner.step(JoinStep.BACKING_UP, "moving the files of the former cluster to " + NodeFiles.BACKUP);
-        JoinRecord record = journal.begin(key, options.port(), joiner.clock().instant());
+        JoinRecord record = journal.begin(key, options.port(), directory.clock().instant());
         joiner.step(JoinStep.COMMITTING, "adding " + node + " to the cluster");
         JoinMessage.Admitted given =
                 connection.askForDecision(new JoinMessage.Commit(unusable), JoinMessage.Admitted.class);
@@ -313,7 +313,7 @@ final class JoinAttempt {
         }
     }
 
-    /** Checks that the data of the member passes {@link NodeDirectory#readWhole}. */
+    /** Checks that the data of the member passes {@link DataDirectory#readWhole}. */
     private JoinResult checked(MemberConnection connection, JoinMessage.Admitted given, String node, JoinKey key) {
         byte[] signing = given.authorityKey().copy();
         try {
@@ -328,10 +328,10 @@ final class JoinAttempt {
                     && given.key().length() >= CorosyncConf.MIN_KEY_BYTES
                     && given.key().length() <= CorosyncConf.MAX_KEY_BYTES
                     && Fingerprint.of(authority).equals(connection.welcome().authority())
-                    && NodeDirectory.isSignedBy(own, authority)
+                    && Signatures.isSignedBy(own, authority)
                     && own.getPublicKey().equals(key.open())
                     && CommonName.of(own).equals(node)
-                    && NodeDirectory.belong(authority.getPublicKey(), Pem.key(signing))) {
+                    && Signatures.belong(authority.getPublicKey(), Pem.key(signing))) {
                 List<String> warnings =
                         new ArrayList<>(problems.stream().map(Problem::message).toList());
                 warnings.addAll(given.warnings());
@@ -347,7 +347,7 @@ final class JoinAttempt {
 
     /** Undoes the join if it is incomplete, and tells the member, which removes the node from the cluster again. */
     private void undo(MemberConnection connection) {
-        if (!NodeDirectory.at(directory).isJoinPending()) return;
+        if (!directory.isJoinPending()) return;
         joiner.step(JoinStep.UNDOING, "undoing the join");
         try {
             journal.undo();

@@ -19,7 +19,6 @@ import org.quorate.core.files.ClusterFiles;
 import org.quorate.core.files.Disk;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
-import org.quorate.core.files.NodeDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.wire.JoinMessage.Admitted;
 import org.quorate.core.json.StrictJson;
@@ -27,6 +26,7 @@ import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Pem;
+import org.quorate.core.pki.Signatures;
 
 /**
  * Writes the files of a joining node. The node is a member as soon as {@link #complete} has renamed
@@ -72,7 +72,7 @@ final class JoinJournal {
                 String request = in.string("request", 8192);
                 Optional<PublicKey> open = CertificateRequest.key(request);
                 PrivateKey secret = Pem.key(pem);
-                if (open.isPresent() && NodeDirectory.belong(open.get(), secret))
+                if (open.isPresent() && Signatures.belong(open.get(), secret))
                     return new JoinKey(secret, open.get(), request);
             }
         } catch (IOException | Malformed | GeneralSecurityException damaged) {

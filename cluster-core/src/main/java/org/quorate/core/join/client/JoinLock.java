@@ -2,31 +2,27 @@ package org.quorate.core.join.client;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DirectoryLock;
-import org.quorate.core.files.Disk;
-import org.quorate.core.files.DurableFiles;
 
 /** The lock of a joining node's directory, which may not exist yet. Used by one thread. */
 final class JoinLock implements AutoCloseable {
-    private final Path directory;
-    private final Disk disk;
+    private final DataDirectory directory;
     private @Nullable DirectoryLock lock;
     private @Nullable ClusterException inUse;
 
-    JoinLock(Path directory, Disk disk) {
+    JoinLock(DataDirectory directory) {
         this.directory = directory;
-        this.disk = disk;
     }
 
     /** Locks the directory if it exists and no other node uses it. */
     void tryLock() throws IOException {
-        if (!Files.isDirectory(directory)) return;
+        if (!Files.isDirectory(directory.path())) return;
         try {
-            lock = DirectoryLock.take(directory.toRealPath());
+            lock = directory.lock();
         } catch (ClusterException refused) {
             inUse = refused;
         }
@@ -34,11 +30,8 @@ final class JoinLock implements AutoCloseable {
 
     /** Creates the directory if it is missing, and locks it. Throws if another node uses it. */
     void lock() throws IOException {
-        if (lock == null) {
-            new DurableFiles(disk).createDirectories(directory);
-            tryLock();
-        }
         check();
+        if (lock == null) lock = directory.lock();
     }
 
     /** Throws if another node uses the directory. */

@@ -13,7 +13,7 @@ import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.Problem;
 import org.quorate.core.config.Problem.Code;
 import org.quorate.core.files.CreateOptions;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.OwnAddresses;
 
@@ -28,7 +28,7 @@ import org.quorate.core.files.OwnAddresses;
  */
 record PreflightCheck(
         String nodeName, String hostName, SortedMap<Integer, String> links, String address, List<Problem> problems) {
-    static PreflightCheck of(Path directory, JoinOptions options, LocalHost host) {
+    static PreflightCheck of(DataDirectory directory, JoinOptions options, LocalHost host) {
         List<Problem> problems = new ArrayList<>(directoryProblems(directory, options.force()));
         @Nullable OwnAddresses own = own(options, host, problems);
         String name = OwnAddresses.nodeName(options.nodeName(), host);
@@ -53,9 +53,9 @@ record PreflightCheck(
         return new PreflightCheck(name, host.hostName(), links, address, problems);
     }
 
-    private static List<Problem> directoryProblems(Path directory, boolean force) {
+    private static List<Problem> directoryProblems(DataDirectory present, boolean force) {
         List<Problem> problems = new ArrayList<>();
-        NodeDirectory present = NodeDirectory.at(directory);
+        Path directory = present.path();
         if (present.isInCluster())
             problems.add(Problem.of(
                     Code.CLUSTER_PRESENT,

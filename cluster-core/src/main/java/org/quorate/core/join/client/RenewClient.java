@@ -1,7 +1,5 @@
 package org.quorate.core.join.client;
 
-import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.quorate.ClusterException;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
+import org.quorate.core.files.NodeCertificates;
 import org.quorate.core.join.auth.Pass;
 import org.quorate.core.join.client.JoinFailure.Why;
 import org.quorate.core.join.client.MemberConnection.Target;
@@ -23,6 +22,7 @@ import org.quorate.core.join.wire.MemberAddress;
 import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.pki.Signatures;
 import org.quorate.core.system.OwnThread;
 
 /**
@@ -30,12 +30,12 @@ import org.quorate.core.system.OwnThread;
  * disk.
  */
 public final class RenewClient {
-    private final Path directory;
+    private final DataDirectory directory;
     private final LocalHost host;
     private final JoinTimes times;
 
     /** Creates a client for the node in {@code directory}. */
-    public RenewClient(Path directory, LocalHost host, JoinTimes times) {
+    public RenewClient(DataDirectory directory, LocalHost host, JoinTimes times) {
         this.directory = directory;
         this.host = host;
         this.times = times;
@@ -53,7 +53,7 @@ public final class RenewClient {
      * @throws ClusterException if the directory has no certificate
      */
     public JoinMessage.Current renew(List<MemberAddress> members, int port) {
-        Identity own = NodeDirectory.at(directory).identity();
+        Identity own = directory.certificates().identity();
         List<MemberAddress> shuffled = new ArrayList<>(members);
         Collections.shuffle(shuffled);
         CompletableFuture<JoinMessage.Current> answer = new CompletableFuture<>();
@@ -76,20 +76,20 @@ public final class RenewClient {
      * @throws JoinFailure with {@link Why#NOT_A_MEMBER} if the node was removed, or with the error
      */
     public JoinMessage.Current renew(Presence member) {
-        NodeDirectory own = NodeDirectory.at(directory);
+        NodeCertificates own = directory.certificates();
         X509Certificate authority = own.authority();
         Target target = new Target(
                         member.join().getAddress().getHostAddress(),
                         member.join().getPort(),
                         shown -> Fingerprint.ofKey(shown).equals(member.key())
-                                && NodeDirectory.isSignedBy(shown, authority))
+                                && Signatures.isSignedBy(shown, authority))
                 .showing(port -> List.of(Pass.ofMembers(Fingerprint.of(authority), port)));
         return ask(own.identity(), target);
     }
 
     private JoinMessage.Current ask(Identity own, Target target) {
         try (MemberConnection connection =
-                MemberConnection.open(target, Optional.of(own), "", host, times, new SecureRandom())) {
+                MemberConnection.open(target, Optional.of(own), "", host, times, directory.random())) {
             return connection.askForDecision(new JoinMessage.Renew(), JoinMessage.Current.class);
         }
     }

@@ -2,7 +2,6 @@ package org.quorate.core.join.server;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -11,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.ClusterException;
 import org.quorate.core.config.NodeAddition;
-import org.quorate.core.files.Disk;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.ScramAuthenticator;
@@ -45,21 +44,15 @@ public final class ArbiterTokens {
     private final SecureRandom random;
 
     /** Keeps the tokens in {@code directory}. */
-    public ArbiterTokens(
-            ArbiterAuthority authority,
-            ArbiterClusters clusters,
-            Path directory,
-            Disk disk,
-            Clock clock,
-            SecureRandom random) {
+    public ArbiterTokens(ArbiterAuthority authority, ArbiterClusters clusters, DataDirectory directory) {
+        this.clock = directory.clock();
+        this.random = directory.random();
         this.authority = authority;
         this.clusters = clusters;
-        this.tokens = new TokenFile(directory, disk, clock, random);
+        this.tokens = new TokenFile(directory);
         byte[] secret = new byte[32];
         random.nextBytes(secret);
-        this.authenticator = new ScramAuthenticator(new PasswordFile(directory, disk, random), tokens, secret, random);
-        this.clock = clock;
-        this.random = random;
+        this.authenticator = new ScramAuthenticator(new PasswordFile(directory), tokens, secret, random);
     }
 
     /** Creates a token for {@code cluster} and writes its verifier to disk. */

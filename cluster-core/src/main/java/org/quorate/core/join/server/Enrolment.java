@@ -110,7 +110,7 @@ final class Enrolment {
     List<Problem> check() {
         List<Problem> problems = new ArrayList<>();
         context.signer()
-                .flatMap(signer -> signer.unfit(member.clock().instant()))
+                .flatMap(signer -> signer.unfit(member.directory().clock().instant()))
                 .ifPresent(why -> problems.add(Problem.of(Problem.Code.CANNOT_SIGN, false, why)));
         if (context.signer().isEmpty())
             problems.add(Problem.of(
@@ -169,7 +169,7 @@ final class Enrolment {
         if (member.probes().isEmpty()) return Probing.NONE;
         ClusterConfig config = member.admission().config().settings();
         byte[] random = new byte[ProbePlan.KEY_BYTES];
-        member.random().nextBytes(random);
+        member.directory().random().nextBytes(random);
         if (Placeholder.isUsedBy(config)) return probeRealAddresses(config, Secret.of(random));
         TreeMap<Integer, Integer> ports = new TreeMap<>();
         config.links().forEach((number, link) -> ports.put(number, link.port()));
@@ -233,7 +233,7 @@ final class Enrolment {
                 .orElseThrow(() -> new ClusterException(
                         Code.REFUSED, context.node() + " no longer has the key of the cluster's authority"));
         X509Certificate certificate =
-                signer.issue(key, request.name(), member.clock().instant());
+                signer.issue(key, request.name(), member.directory().clock().instant());
         return new Result(certificate, signer, member.admission().admit(applicant, certificate));
     }
 

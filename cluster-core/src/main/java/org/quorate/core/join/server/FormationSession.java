@@ -60,7 +60,7 @@ final class FormationSession {
                 secret.cluster(),
                 "", // the members' pass is made from it
                 member.node(),
-                member.member().clock().millis()));
+                member.member().directory().clock().millis()));
         JoinSession asMember = new JoinSession(member, session);
         if (hello.purpose() == JoinMessage.Purpose.MEMBER) {
             asMember.answerMember(connection);

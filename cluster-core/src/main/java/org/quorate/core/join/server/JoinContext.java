@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.NodeCertificates;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.join.auth.LoginThrottle;
 import org.quorate.core.join.auth.ScramAuthenticator;
@@ -20,6 +20,7 @@ import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.pki.Signatures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,7 @@ final class JoinContext {
     private final JoinMember member;
     private final JoinLimits limits;
     private final JoinCounters counters;
-    private final NodeDirectory directory;
+    private final NodeCertificates files;
     private final String cluster;
     private final String node;
     private final OwnCertificates certificates;
@@ -44,9 +45,9 @@ final class JoinContext {
         this.member = member;
         this.limits = limits;
         this.counters = counters;
-        this.directory = NodeDirectory.at(member.directory());
-        CorosyncConf conf = directory.readWhole();
-        if (!directory.hasCertificate())
+        this.files = member.directory().certificates();
+        CorosyncConf conf = member.directory().readWhole();
+        if (!files.exist())
             throw new ClusterException(
                     Code.DATA_DIR_UNUSABLE,
                     "the data directory " + member.directory()
@@ -54,10 +55,11 @@ final class JoinContext {
                             + " prepare or 'quorate updatecerts'");
         this.cluster = conf.toClusterConfig().clusterName();
         this.certificates = new OwnCertificates(member.directory());
-        PrivateKey key = directory.nodeKey();
+        PrivateKey key = files.nodeKey();
         this.node = CommonName.of(identity().certificate());
         byte[] secret = key.getEncoded();
-        this.authenticator = new ScramAuthenticator(member.password(), member.tokens(), secret, member.random());
+        this.authenticator = new ScramAuthenticator(
+                member.password(), member.tokens(), secret, member.directory().random());
         Arrays.fill(secret, (byte) 0);
     }
 
@@ -100,7 +102,9 @@ final class JoinContext {
 
     /** Returns the authority that signs certificates; empty if this member cannot sign. */
     Optional<CertificateAuthority> signer() {
-        return directory.authorityKey().map(key -> new CertificateAuthority(authority(), key, member.random()));
+        return files.authorityKey()
+                .map(key -> new CertificateAuthority(
+                        authority(), key, member.directory().random()));
     }
 
     /** Returns 0 if a login may begin, otherwise the time to wait in nanoseconds. */
@@ -143,7 +147,7 @@ final class JoinContext {
 
     /** Returns whether {@code certificate} may belong to a member: the cluster's authority signed it. */
     boolean couldBeMember(X509Certificate certificate) {
-        return NodeDirectory.isSignedBy(certificate, authority());
+        return Signatures.isSignedBy(certificate, authority());
     }
 
     /**

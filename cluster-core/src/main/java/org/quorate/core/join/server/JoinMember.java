@@ -1,11 +1,8 @@
 package org.quorate.core.join.server;
 
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.Optional;
 import org.quorate.core.config.LocalHost;
-import org.quorate.core.files.Disk;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
 
@@ -18,18 +15,12 @@ import org.quorate.core.join.auth.TokenFile;
  * @param probes makes the members answer probes; empty if that is not possible
  * @param password the member's join password
  * @param tokens the member's tokens
- * @param disk the disk of the directory
- * @param clock the time sent to joining nodes
- * @param random creates nonces, keys and serial numbers
  */
 public record JoinMember(
-        Path directory,
+        DataDirectory directory,
         LocalHost host,
         Admission admission,
 
         Optional<MemberProbes> probes,
         PasswordFile password,
-        TokenFile tokens,
-        Disk disk,
-        Clock clock,
-        SecureRandom random) {}
+        TokenFile tokens) {}

@@ -52,7 +52,10 @@ final class JoinSession {
     void run() {
         session.run(
                 () -> JoinConnection.accept(
-                        peer, identity, context::couldBeMember, context.member().random()),
+                        peer,
+                        identity,
+                        context::couldBeMember,
+                        context.member().directory().random()),
                 this::converse);
     }
 
@@ -80,7 +83,7 @@ final class JoinSession {
                 context.cluster(),
                 Fingerprint.of(context.authority()),
                 context.node(),
-                context.member().clock().millis()));
+                context.member().directory().clock().millis()));
     }
 
     void answerMember(JoinConnection connection) throws IOException, Rejection {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.ClusterException;
 import org.quorate.core.files.CertificateUpdate;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.pki.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,22 +21,23 @@ import org.slf4j.LoggerFactory;
 final class OwnCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(OwnCertificates.class);
 
-    private final Path path;
-    private final NodeDirectory directory;
+    private final DataDirectory directory;
     private volatile Read last;
 
     /** The certificates, and the file attributes that reveal a change. */
     private record Read(List<Object> files, Identity identity, X509Certificate authority) {}
 
     /** Reads the files. Throws a {@link ClusterException} if one is damaged. */
-    OwnCertificates(Path path) {
-        this.path = path;
-        this.directory = NodeDirectory.at(path);
+    OwnCertificates(DataDirectory directory) {
+        this.directory = directory;
         this.last = read(files());
     }
 
     private Read read(List<Object> files) {
-        return new Read(files, directory.identity(), directory.authority());
+        return new Read(
+                files,
+                directory.certificates().identity(),
+                directory.certificates().authority());
     }
 
     /** Returns the node's certificate and key. */
@@ -56,7 +57,7 @@ final class OwnCertificates {
         if (files.equals(known.files())) return known;
         try {
             known = read(files);
-            LOG.info("using the new certificates in {}", path);
+            LOG.info("using the new certificates in {}", directory);
         } catch (ClusterException damaged) {
             LOG.warn("still using the former certificates: {}", damaged.getMessage());
             known = new Read(files, known.identity(), known.authority());
@@ -67,7 +68,7 @@ final class OwnCertificates {
 
     private List<Object> files() {
         List<Object> all = new ArrayList<>();
-        for (Path each : directory.certificateFiles()) {
+        for (Path each : directory.certificates().files()) {
             try {
                 BasicFileAttributes file = Files.readAttributes(each, BasicFileAttributes.class);
                 all.add(file.lastModifiedTime());

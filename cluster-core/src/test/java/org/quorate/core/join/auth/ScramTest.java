@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
-import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.join.wire.JoinMessage.Accepted;
 import org.quorate.core.join.wire.JoinMessage.Challenge;
 import org.quorate.core.join.wire.JoinMessage.Proof;
@@ -104,8 +103,8 @@ class ScramTest {
 
     @Test
     void aCredentialThatThereIsNotLooksLikeOneThatThereIs(@TempDir Path top) throws Exception {
-        PasswordFile password = new PasswordFile(top, HostDisk.of(top), random);
-        TokenFile tokens = new TokenFile(top, HostDisk.of(top), Clock.systemUTC(), random);
+        PasswordFile password = new PasswordFile(DataDirectory.at(top));
+        TokenFile tokens = new TokenFile(DataDirectory.at(top));
         ScramAuthenticator gate = new ScramAuthenticator(password, tokens, new byte[] {1, 2, 3}, random);
         for (String user : new String[] {"password", "token-0123456789"}) {
             var start = new Start(user, "A".repeat(32));

@@ -16,7 +16,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
-import org.quorate.core.files.HostDisk;
+import org.quorate.core.files.DataDirectory;
 
 /** Tokens are good once, for a time, survive a restart, and are not on disk; nor are passwords. */
 class TokenFileTest {
@@ -27,7 +27,7 @@ class TokenFileTest {
     Path directory;
 
     private TokenFile at(Instant time) throws IOException {
-        return new TokenFile(directory, HostDisk.of(directory), Clock.fixed(time, ZoneOffset.UTC), random);
+        return new TokenFile(DataDirectory.at(directory, Clock.fixed(time, ZoneOffset.UTC)));
     }
 
     @Test
@@ -108,7 +108,7 @@ class TokenFileTest {
     @Test
     void neitherTokensNorPasswordsAreOnDiskAndTheFilesAreTheOwners() throws IOException {
         JoinToken token = at(NOW).issue(TokenFile.USUAL_LIFE);
-        PasswordFile password = new PasswordFile(directory, HostDisk.of(directory), random);
+        PasswordFile password = new PasswordFile(DataDirectory.at(directory));
         assertThat(password.isSet()).isFalse();
         password.set("correct horse".toCharArray());
         assertThat(password.isSet()).isTrue();

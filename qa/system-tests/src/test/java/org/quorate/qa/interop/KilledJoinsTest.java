@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.cli.Main;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.system.SystemHost;
 import org.quorate.interop.Await;
 import org.quorate.interop.ClusterLayout;
@@ -76,7 +76,7 @@ class KilledJoinsTest {
                 .outputOrFail("create");
         agents.add(JvmNode.ofDirectory(cluster, 1));
         awaitQuorate(1);
-        String info = NodeDirectory.at(data(1)).joinInfo(new SystemHost()).encode();
+        String info = DataDirectory.at(data(1)).joinInfo(new SystemHost()).encode();
         HostProcess pear = JvmNode.program(
                 cluster,
                 2,
@@ -146,7 +146,7 @@ class KilledJoinsTest {
     // ---- joins
 
     private HostProcess join(int host) {
-        NodeDirectory apple = NodeDirectory.at(data(1));
+        DataDirectory apple = DataDirectory.at(data(1));
         tries++;
         List<String> command = new ArrayList<>(List.of(
                 "add",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
-import org.quorate.core.files.NodeDirectory;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.system.SystemHost;
 import org.quorate.interop.Await;
 import org.quorate.interop.ClusterLayout;
@@ -176,7 +176,7 @@ class SecretsStaySecretTest {
     }
 
     private String fingerprint() {
-        return NodeDirectory.at(data(1)).joinInfo(new SystemHost()).fingerprint();
+        return DataDirectory.at(data(1)).joinInfo(new SystemHost()).fingerprint();
     }
 
     /** Of everything that runs in these hosts. */

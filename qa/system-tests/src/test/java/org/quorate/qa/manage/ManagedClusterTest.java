@@ -9,7 +9,6 @@ import static org.quorate.qa.manage.LoopbackNodes.get;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +32,7 @@ import org.quorate.NodeId;
 import org.quorate.NodeSetup;
 import org.quorate.Quorum;
 import org.quorate.core.files.CertificateUpdate;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.NodeFiles;
 import org.quorate.core.files.NodeFiles.Fate;
 import org.quorate.core.system.SystemHost;
@@ -188,7 +188,7 @@ class ManagedClusterTest {
         ClusterManager apple = nodes.first("apple", "orchard");
         nodes.join("pear", apple).close();
         nodes.awaitMembers(1, "apple");
-        assertThat(CertificateUpdate.run(nodes.folder("pear"), true, new SystemHost(), Clock.systemUTC())
+        assertThat(CertificateUpdate.run(DataDirectory.at(nodes.folder("pear")), true, new SystemHost())
                         .certificateMade())
                 .isTrue();
         String renewed = Files.readString(nodes.folder("pear").resolve("node.pem"))

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +26,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ClusterManager;
 import org.quorate.JoinRequest;
 import org.quorate.core.files.CertificateUpdate;
+import org.quorate.core.files.DataDirectory;
 import org.quorate.core.system.SystemHost;
 
 /**
@@ -170,7 +170,7 @@ class NodeIdentityTest {
     }
 
     private static void renew(Path folder) {
-        assertThat(CertificateUpdate.run(folder, true, new SystemHost(), Clock.systemUTC())
+        assertThat(CertificateUpdate.run(DataDirectory.at(folder), true, new SystemHost())
                         .certificateMade())
                 .isTrue();
     }

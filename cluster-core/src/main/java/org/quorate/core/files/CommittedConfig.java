@@ -1,4 +1,4 @@
-package org.quorate.core.reconfig;
+package org.quorate.core.files;
 
 import java.util.Optional;
 import org.quorate.ClusterStore;
@@ -6,8 +6,6 @@ import org.quorate.NodeId;
 import org.quorate.StoreEntry;
 import org.quorate.StoreSnapshot;
 import org.quorate.Transaction;
-import org.quorate.core.files.Digests;
-import org.quorate.core.files.Roster;
 
 /**
  * The configuration that all nodes share, as it is in the store. Every change replaces the roster, so its version in
@@ -19,7 +17,7 @@ import org.quorate.core.files.Roster;
  * @param roster the text of the {@link Roster}
  * @param sealedKey the key that goes with it, if it was ever replaced by a change
  */
-record CommittedConfig(
+public record CommittedConfig(
         long storeVersion, Optional<NodeId> author, String text, String roster, Optional<SealedKey> sealedKey) {
     private static final String CONF = ClusterStore.CLUSTER + "/corosync.conf";
     private static final String ROSTER = ClusterStore.CLUSTER + "/roster.json";
@@ -31,7 +29,7 @@ record CommittedConfig(
      * @param id {@link Digests#ofKey} of the key
      * @param envelope the key, encrypted for the certificate of each node, in Base64
      */
-    record SealedKey(String id, String envelope) {
+    public record SealedKey(String id, String envelope) {
         @Override
         public String toString() {
             return "sealed key " + id;
@@ -39,7 +37,7 @@ record CommittedConfig(
     }
 
     /** Returns the configuration in a version of the store; empty before the first change. */
-    static Optional<CommittedConfig> in(StoreSnapshot store) {
+    public static Optional<CommittedConfig> in(StoreSnapshot store) {
         Optional<StoreEntry> roster = store.get(ROSTER);
         Optional<StoreEntry> conf = store.get(CONF);
         if (roster.isEmpty() || conf.isEmpty()) return Optional.empty();
@@ -53,7 +51,7 @@ record CommittedConfig(
     }
 
     /** Returns the transaction that puts this in the place of {@code former}. */
-    Transaction replacing(Optional<CommittedConfig> former) {
+    public Transaction replacing(Optional<CommittedConfig> former) {
         Transaction change = former.isPresent()
                 ? Transaction.begin().ifVersion(ROSTER, former.get().storeVersion())
                 : Transaction.begin().ifAbsent(ROSTER);

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -31,20 +30,20 @@ import org.quorate.core.join.SimpleHost;
 
 /** A replica's directory is in one phase after any crash, and is never taken for that of another kind of node. */
 @Tag("slow")
-class ReplicaDirectoryTest {
+class FormationDirectoryTest {
     private static final SimpleHost HOST = SimpleHost.of("apple", "10.77.0.1");
     private static final Clock CLOCK = Clock.systemUTC();
 
     @TempDir(factory = MemoryFolders.class)
     Path top;
 
-    private ReplicaDirectory open(Path data) throws IOException {
-        return ReplicaDirectory.open(data, HostDisk.of(top), CLOCK, false);
+    private FormationDirectory open(Path data) throws IOException {
+        return FormationDirectory.open(DataDirectory.at(data, CLOCK), false);
     }
 
     private static void create(Path data, Disk disk) {
-        ClusterCreation.Created unused = new ClusterCreation(data, HOST, CLOCK, new SecureRandom(), disk, step -> {})
-                .create(CreateOptions.of("orders").withPlaceholder());
+        ClusterCreation.Created unused = ClusterCreation.create(
+                DataDirectory.at(data, disk, CLOCK), CreateOptions.of("orders").withPlaceholder(), HOST, step -> {});
     }
 
     private Path onTrial(String name) throws IOException {
@@ -80,7 +79,7 @@ class ReplicaDirectoryTest {
             Disk disk = new FailingDisk(HostDisk.of(top), fault, at);
             wasKilled = isKilled(() -> create(data, disk));
 
-            try (ReplicaDirectory again = open(data)) {
+            try (FormationDirectory again = open(data)) {
                 again.recover();
                 if (again.phase() == FormationPhase.EMPTY) {
                     assertThat(new ClusterBackup(data, disk).present())
@@ -89,7 +88,7 @@ class ReplicaDirectoryTest {
                     create(data, HostDisk.of(top));
                 }
                 assertThat(again.phase()).as("step %d", at).isEqualTo(FormationPhase.TRIAL);
-                NodeDirectory.at(data).readWhole();
+                DataDirectory.at(data).readWhole();
             }
         }
         assertThat(at).isGreaterThan(30);
@@ -104,11 +103,11 @@ class ReplicaDirectoryTest {
         int at = 0;
         for (boolean wasKilled = true; wasKilled; ) {
             new ClusterFiles(data, HostDisk.of(top)).writePhase(FormationPhase.BOUND);
-            try (ReplicaDirectory dying =
-                    ReplicaDirectory.open(data, new FailingDisk(HostDisk.of(top), fault, ++at), CLOCK, false)) {
+            try (FormationDirectory dying = FormationDirectory.open(
+                    DataDirectory.at(data, new FailingDisk(HostDisk.of(top), fault, ++at), CLOCK), false)) {
                 wasKilled = isKilled(() -> dying.write(FormationPhase.FORMED));
             }
-            try (ReplicaDirectory again = open(data)) {
+            try (FormationDirectory again = open(data)) {
                 again.recover();
                 assertThat(again.phase())
                         .isIn(FormationPhase.FORMED, wasKilled ? FormationPhase.BOUND : FormationPhase.FORMED);
@@ -126,8 +125,8 @@ class ReplicaDirectoryTest {
         for (boolean wasKilled = true; wasKilled; ) {
             Path data = onTrial("node" + ++at);
             String cluster;
-            try (ReplicaDirectory dying =
-                    ReplicaDirectory.open(data, new FailingDisk(HostDisk.of(top), fault, at), CLOCK, false)) {
+            try (FormationDirectory dying = FormationDirectory.open(
+                    DataDirectory.at(data, new FailingDisk(HostDisk.of(top), fault, at), CLOCK), false)) {
                 cluster = dying.cluster();
                 wasKilled = isKilled(() -> {
                     dying.remember(new ReplicaMemory(5404, List.of(cluster), Map.of()));
@@ -135,11 +134,11 @@ class ReplicaDirectoryTest {
                 });
             }
 
-            try (ReplicaDirectory again = open(data)) {
+            try (FormationDirectory again = open(data)) {
                 again.recover();
                 if (again.memory().isEmpty()) {
                     assertThat(again.cluster()).as("step %d", at).isEqualTo(cluster);
-                    NodeDirectory.at(data).readWhole();
+                    DataDirectory.at(data).readWhole();
                 } else {
                     assertThat(again.memory().orElseThrow().abandoned()).containsExactly(cluster);
                     assertThat(new ClusterBackup(data, HostDisk.of(top)).present())
@@ -162,11 +161,11 @@ class ReplicaDirectoryTest {
                 Files.setPosixFilePermissions(each, mode);
             }
         }
-        assertThatThrownBy(() -> NodeDirectory.at(data).readWhole()).hasMessageContaining("other users");
+        assertThatThrownBy(() -> DataDirectory.at(data).readWhole()).hasMessageContaining("other users");
 
         open(data).close();
 
-        NodeDirectory.at(data).readWhole();
+        DataDirectory.at(data).readWhole();
         assertThat(Files.getPosixFilePermissions(data.resolve("authkey"))).isEqualTo(NodeFiles.SECRET);
         assertThat(Files.getPosixFilePermissions(foreign)).contains(PosixFilePermission.GROUP_WRITE);
     }
@@ -174,7 +173,7 @@ class ReplicaDirectoryTest {
     @Test
     void theDirectoriesOfOtherNodesAreRefusedUnchanged() throws IOException {
         Path created = top.resolve("created");
-        ClusterCreation.create(created, CreateOptions.of("orders"), HOST, CLOCK, step -> {});
+        ClusterCreation.create(DataDirectory.at(created, CLOCK), CreateOptions.of("orders"), HOST, step -> {});
         Path fixed = Files.createDirectory(top.resolve("fixed"));
         Files.writeString(fixed.resolve("store.db"), "data");
 
@@ -187,7 +186,7 @@ class ReplicaDirectoryTest {
     @Test
     void aDamagedPhaseIsNotGuessed() throws IOException {
         Path data = onTrial("node");
-        try (ReplicaDirectory directory = open(data)) {
+        try (FormationDirectory directory = open(data)) {
             for (String text : List.of("", "{\"phase\":\"empty\"}", "{\"phase\":3}")) {
                 Files.writeString(data.resolve("formation.json"), text);
                 assertThatThrownBy(directory::recover).hasMessageContaining("formation.json cannot be read");
@@ -203,7 +202,7 @@ class ReplicaDirectoryTest {
     @Test
     void aTemporaryDirectoryIsDeleted() throws IOException {
         Path data = onTrial("node");
-        ReplicaDirectory.open(data, HostDisk.of(top), CLOCK, true).close();
+        FormationDirectory.open(DataDirectory.at(data, CLOCK), true).close();
         assertThat(data).doesNotExist();
     }
 

@@ -1,4 +1,4 @@
-package org.quorate.core.reconfig;
+package org.quorate.core.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,22 +32,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterException;
 import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.files.Digests;
-import org.quorate.core.files.Disk;
-import org.quorate.core.files.HostDisk;
-import org.quorate.core.files.NodeDirectories;
-import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.files.Roster;
-import org.quorate.core.files.StoredConfig;
+import org.quorate.core.files.CommittedConfig.SealedKey;
 import org.quorate.core.join.FailingDisk;
 import org.quorate.core.join.FailingDisk.Fault;
 import org.quorate.core.join.FailingDisk.Killed;
 import org.quorate.core.join.MemoryFolders;
 import org.quorate.core.pki.KeyEnvelope;
-import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 
 /** The files of a node follow the configuration of the cluster, whatever happens to its process and its disk. */
-class ChangeFilesTest {
+class ConfigFilesTest {
     private static final String CONF = """
             totem {
               version: 2
@@ -82,7 +76,7 @@ class ChangeFilesTest {
 
     @Test
     void aRosterInANewerFormatIsNotTakenFromOtherNodes() throws IOException {
-        ChangeFiles files = files(template);
+        ConfigFiles files = files(template);
         String roster = next.roster().replace("\"format\":1", "\"format\":2");
         CommittedConfig newer = new CommittedConfig(5, next.author(), NEXT, roster, next.sealedKey());
         String before = files.read().digest();
@@ -116,12 +110,12 @@ class ChangeFilesTest {
         return to;
     }
 
-    private static ChangeFiles files(Path node) throws IOException {
+    private static ConfigFiles files(Path node) throws IOException {
         return files(node, HostDisk.of(node));
     }
 
-    private static ChangeFiles files(Path node, Disk disk) {
-        return new ChangeFiles(node, disk, Clock.systemUTC());
+    private static ConfigFiles files(Path node, Disk disk) {
+        return DataDirectory.at(node, disk, Clock.systemUTC()).config();
     }
 
     private void assertIsNext(Path node, String where) throws IOException {
@@ -137,7 +131,7 @@ class ChangeFilesTest {
     @Test
     void aNewerConfigurationIsInstalledWithoutABackup() throws IOException {
         Path node = fresh();
-        ChangeFiles files = files(node);
+        ConfigFiles files = files(node);
         assertThat(files.isCurrent(files.read(), next)).isFalse();
         files.install(next);
         assertIsNext(node, "installed");
@@ -151,7 +145,7 @@ class ChangeFilesTest {
     @Test
     void whatWasEditedByHandIsKeptInABackup() throws IOException {
         Path node = fresh();
-        ChangeFiles files = files(node);
+        ConfigFiles files = files(node);
         files.install(next);
         Files.writeString(node.resolve("corosync.conf"), NEXT + "# by hand\n");
         assertThat(files.read().isEdited()).isTrue();
@@ -168,7 +162,7 @@ class ChangeFilesTest {
 
     @Test
     void unchangedFilesAreParsedOnce() throws IOException {
-        ChangeFiles files = files(fresh());
+        ConfigFiles files = files(fresh());
         assertThat(files.conf(next)).isSameAs(files.conf(next));
         files.install(next);
         StoredConfig first = files.read();
@@ -181,7 +175,7 @@ class ChangeFilesTest {
     @Test
     void anEditThatKeepsTheSizeAndTheTimeOfAFileIsNoticed() throws IOException {
         Path node = fresh();
-        ChangeFiles files = files(node);
+        ConfigFiles files = files(node);
         files.install(next);
         StoredConfig before = files.read();
 
@@ -197,7 +191,7 @@ class ChangeFilesTest {
     @Test
     void aFileThatIsDamagedAfterAReadIsRefusedUntilItIsRepaired() throws IOException {
         Path node = fresh();
-        ChangeFiles files = files(node);
+        ConfigFiles files = files(node);
         files.install(next);
         String digest = files.read().digest();
         for (String name : List.of("corosync.conf", "roster.json")) {
@@ -228,25 +222,25 @@ class ChangeFilesTest {
     void aReaderNeverSeesHalfOfAChange() throws Exception {
         Path node = fresh();
         Disk host = HostDisk.of(node);
-        ChangeFiles other = files(node);
+        AtomicReference<ConfigFiles> shared = new AtomicReference<>();
         List<FutureTask<StoredConfig>> reads = new ArrayList<>();
         InvocationHandler readAtEachStep = (proxy, method, arguments) -> {
-            FutureTask<StoredConfig> read = new FutureTask<>(other::read);
+            FutureTask<StoredConfig> read = new FutureTask<>(shared.get()::read);
             reads.add(read);
             Thread reader = new Thread(read, "reader");
             reader.start();
             while (reader.isAlive() && reader.getState() != Thread.State.BLOCKED) LockSupport.parkNanos(100_000);
             return method.invoke(host, arguments);
         };
-        files(node, (Disk) Proxy.newProxyInstance(
-                        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, readAtEachStep))
-                .install(next);
+        shared.set(files(node, (Disk)
+                Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, readAtEachStep)));
+        shared.get().install(next);
 
         assertIsNext(node, "installed");
         assertThat(reads).hasSizeGreaterThan(10);
         for (FutureTask<StoredConfig> read : reads) {
-            assertThat(read.get().digest()).isEqualTo(other.read().digest());
-            assertThat(read.get().keyId()).isEqualTo(other.read().keyId());
+            assertThat(read.get().digest()).isEqualTo(files(node).read().digest());
+            assertThat(read.get().keyId()).isEqualTo(files(node).read().keyId());
         }
     }
 
@@ -299,7 +293,7 @@ class ChangeFilesTest {
     @Test
     void whatWasEditedWhileTheNodeWasOffIsKeptWhenTheOthersHaveSomethingNewer() throws IOException {
         Path node = fresh();
-        ChangeFiles files = files(node);
+        ConfigFiles files = files(node);
         files.install(next);
         Files.writeString(node.resolve("corosync.conf"), NEXT + "# by hand\n");
         String newer = committed(NEXT, files.read().roster()).roster();
@@ -314,12 +308,13 @@ class ChangeFilesTest {
     void aKeyThatWasSealedForAnotherNodeOrAlteredIsRefused() throws IOException {
         byte[] secret = "a secret of the cluster".getBytes(StandardCharsets.UTF_8);
         byte[] envelope = KeyEnvelope.seal(secret, List.of(certificate), new SecureRandom());
-        assertThat(KeyEnvelope.open(envelope, NodeDirectory.at(template).identity()))
+        assertThat(KeyEnvelope.open(
+                        envelope, DataDirectory.at(template).certificates().identity()))
                 .isEqualTo(secret);
         Path other = folder.resolve("other");
         new NodeDirectories().make(other, "apple", CONF);
-        assertThatThrownBy(
-                        () -> KeyEnvelope.open(envelope, NodeDirectory.at(other).identity()))
+        assertThatThrownBy(() -> KeyEnvelope.open(
+                        envelope, DataDirectory.at(other).certificates().identity()))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining("was not sealed for this node");
         for (int i = 0; i < envelope.length; i += 7) {
@@ -327,7 +322,8 @@ class ChangeFilesTest {
             altered[i] ^= 1;
             byte[] opened = {};
             try {
-                opened = KeyEnvelope.open(altered, NodeDirectory.at(template).identity());
+                opened = KeyEnvelope.open(
+                        altered, DataDirectory.at(template).certificates().identity());
             } catch (ClusterException refused) {
                 assertThat(refused).hasMessageContaining("key");
             }
@@ -345,14 +341,14 @@ class ChangeFilesTest {
             Path node = fresh();
             boolean died = false;
             try {
-                files(node, new FailingDisk(HostDisk.of(node), Fault.POWER_LOSS, at))
+                DataDirectory.at(node, new FailingDisk(HostDisk.of(node), Fault.POWER_LOSS, at), Clock.systemUTC())
                         .setAside();
             } catch (Killed dead) {
                 died = true;
             }
             if (!Files.exists(node.resolve("corosync.conf")))
                 assertThat(backups(node)).contains(CONF);
-            files(node).setAside();
+            DataDirectory.at(node).setAside();
             try (Stream<Path> left = Files.walk(node)) {
                 assertThat(left.filter(Files::isRegularFile)
                                 .filter(each -> !each.toString().endsWith(".new")))
@@ -368,7 +364,7 @@ class ChangeFilesTest {
         if (!Files.exists(node.resolve("backup"))) return List.of();
         try (Stream<Path> files = Files.walk(node.resolve("backup"))) {
             return files.filter(each -> each.endsWith("corosync.conf"))
-                    .map(ChangeFilesTest::text)
+                    .map(ConfigFilesTest::text)
                     .toList();
         }
     }

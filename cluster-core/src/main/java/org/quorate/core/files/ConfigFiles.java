@@ -1,9 +1,8 @@
-package org.quorate.core.reconfig;
+package org.quorate.core.files;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,44 +16,27 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.config.CorosyncConf;
-import org.quorate.core.files.ClusterBackup;
-import org.quorate.core.files.ClusterFiles;
-import org.quorate.core.files.ConfFile;
-import org.quorate.core.files.DeviceCertificates;
-import org.quorate.core.files.Digests;
-import org.quorate.core.files.Disk;
-import org.quorate.core.files.DurableFiles;
-import org.quorate.core.files.FileFormat;
-import org.quorate.core.files.NodeDirectory;
-import org.quorate.core.files.NodeFiles;
-import org.quorate.core.files.Roster;
-import org.quorate.core.files.SealedDevice;
-import org.quorate.core.files.StoredConfig;
+import org.quorate.core.files.CommittedConfig.SealedKey;
 import org.quorate.core.json.StrictJson;
 import org.quorate.core.json.StrictJson.Malformed;
 import org.quorate.core.pki.KeyEnvelope;
-import org.quorate.core.reconfig.CommittedConfig.SealedKey;
 import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The files of a node that a change of the configuration replaces: first the keys, then corosync.conf, then the roster.
- * After a crash in between, they are completed from the store. Every method blocks. Thread-safe, also with other objects
- * for the same directory: a reader never sees half of a change.
+ * After a crash in between, they are completed from the store. Every method blocks. Thread-safe: a reader
+ * never sees half of a change.
  */
-public final class ChangeFiles {
-    /** The file name of the roster. */
-    public static final String ROSTER = NodeFiles.ROSTER;
+public final class ConfigFiles {
 
-    static final String CONF = "corosync.conf";
-    static final String BACKUP = "backup";
     private static final String DRAFT = ".corosync.conf.draft.new";
     private static final String OF_THE_CLUSTER = "the configuration of the cluster";
-    private static final Logger LOG = LoggerFactory.getLogger(ChangeFiles.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigFiles.class);
 
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rw-------");
-    private static final Set<PosixFilePermission> PUBLIC = PosixFilePermissions.fromString("rw-r--r--");
+
     private static final int MAX_FILE_BYTES = 4 << 20;
 
     private final Path folder;
@@ -62,7 +44,8 @@ public final class ChangeFiles {
     private final ClusterFiles clusterFiles;
     private final Disk disk;
     private final Clock clock;
-    private final Object lock;
+    private final NodeCertificates certificates;
+    private final Object lock = new Object();
 
     /** The result of the last read. Guarded by {@code lock}. */
     private @Nullable StoredConfig last;
@@ -70,14 +53,13 @@ public final class ChangeFiles {
     /** The last text that was parsed and did not come from the file. Guarded by {@code lock}. */
     private @Nullable CorosyncConf received;
 
-    /** Manages the files in {@code folder}. */
-    public ChangeFiles(Path folder, Disk disk, Clock clock) {
-        this.folder = folder.toAbsolutePath();
+    ConfigFiles(Path folder, Disk disk, Clock clock, NodeCertificates certificates) {
+        this.folder = folder;
         this.files = new DurableFiles(disk);
         this.clusterFiles = new ClusterFiles(this.folder, disk);
         this.disk = disk;
         this.clock = clock;
-        this.lock = DirectoryMonitors.of(folder);
+        this.certificates = certificates;
     }
 
     /**
@@ -106,7 +88,9 @@ public final class ChangeFiles {
 
     private String rosterText() {
         try {
-            return isThere(ROSTER) ? new String(bytes(folder.resolve(ROSTER)), StandardCharsets.UTF_8) : "";
+            return isThere(NodeFiles.ROSTER)
+                    ? new String(bytes(folder.resolve(NodeFiles.ROSTER)), StandardCharsets.UTF_8)
+                    : "";
         } catch (IOException failed) {
             throw unusable(
                     "the files in it cannot be read (" + FileProblem.withFile(failed) + "); check its permissions",
@@ -120,8 +104,9 @@ public final class ChangeFiles {
         try {
             return Roster.parse(text.getBytes(StandardCharsets.UTF_8));
         } catch (Malformed wrong) {
-            FileFormat.check(folder, List.of(ROSTER));
-            throw unusable(ROSTER + " cannot be read: " + wrong.getMessage() + "; take it from another node", wrong);
+            FileFormat.check(folder, List.of(NodeFiles.ROSTER));
+            throw unusable(
+                    NodeFiles.ROSTER + " cannot be read: " + wrong.getMessage() + "; take it from another node", wrong);
         }
     }
 
@@ -131,7 +116,7 @@ public final class ChangeFiles {
      *
      * @throws ClusterException naming {@code sourceName} if the text is invalid or contradictory
      */
-    CorosyncConf parse(String text, String sourceName) {
+    public CorosyncConf parse(String text, String sourceName) {
         synchronized (lock) {
             if (last != null && last.text().equals(text)) return last.conf();
             if (received != null && received.text().equals(text)) return received;
@@ -143,9 +128,9 @@ public final class ChangeFiles {
     }
 
     /** Returns the certificate of this node; empty if it has none. */
-    Optional<String> certificate() {
+    public Optional<String> certificate() {
         try {
-            return Optional.of(NodeDirectory.at(folder).certificate());
+            return Optional.of(certificates.certificate());
         } catch (ClusterException none) {
             return Optional.empty();
         }
@@ -155,7 +140,7 @@ public final class ChangeFiles {
      * Whether {@code here} is the committed configuration or a newer one, which may be one that was edited by hand. The
      * versions decide.
      */
-    boolean isCurrent(StoredConfig here, CommittedConfig committed) {
+    public boolean isCurrent(StoredConfig here, CommittedConfig committed) {
         long version = conf(committed).toClusterConfig().configVersion();
         return version < here.version()
                 || (version == here.version()
@@ -164,12 +149,12 @@ public final class ChangeFiles {
     }
 
     /** Returns the committed corosync.conf, as {@link #parse} does. */
-    CorosyncConf conf(CommittedConfig committed) {
+    public CorosyncConf conf(CommittedConfig committed) {
         return parse(committed.text(), OF_THE_CLUSTER);
     }
 
     /** Puts the committed configuration in place. Makes a backup of a configuration that was edited by hand. */
-    void install(CommittedConfig committed) throws IOException {
+    public void install(CommittedConfig committed) throws IOException {
         synchronized (lock) {
             replace(committed);
         }
@@ -197,7 +182,7 @@ public final class ChangeFiles {
      *
      * @throws IOException if the disk is full or fails
      */
-    synchronized void checkRoom(String text) throws IOException {
+    public synchronized void checkRoom(String text) throws IOException {
         Path draft = folder.resolve(DRAFT);
         files.replace(draft, text.getBytes(StandardCharsets.UTF_8), PRIVATE);
         files.delete(draft);
@@ -249,7 +234,7 @@ public final class ChangeFiles {
             if (format > FileFormat.JSON)
                 throw new ClusterException(
                         Code.INCOMPATIBLE,
-                        "the cluster's " + ROSTER + " has format " + format
+                        "the cluster's " + NodeFiles.ROSTER + " has format " + format
                                 + ", but this version of Quorate reads up to format " + FileFormat.JSON
                                 + "; upgrade this node");
         } catch (Malformed none) {
@@ -266,7 +251,7 @@ public final class ChangeFiles {
     }
 
     private Path confFile() {
-        return NodeDirectory.at(folder).confFile();
+        return folder.resolve(NodeFiles.CONF);
     }
 
     private void place(StoredConfig here, CorosyncConf conf, String roster) throws IOException {
@@ -275,7 +260,7 @@ public final class ChangeFiles {
         else if (here.roster().device().isPresent()) DeviceCertificates.delete(folder.resolve(NodeFiles.DEVICE), files);
         if (!Arrays.equals(conf.text().getBytes(StandardCharsets.UTF_8), bytes(confFile())))
             clusterFiles.writeConf(conf);
-        files.replace(folder.resolve(ROSTER), roster.getBytes(StandardCharsets.UTF_8), PUBLIC);
+        files.replace(folder.resolve(NodeFiles.ROSTER), roster.getBytes(StandardCharsets.UTF_8), NodeFiles.PUBLIC);
     }
 
     private void placeDevice(SealedDevice sealed) throws IOException {
@@ -284,9 +269,9 @@ public final class ChangeFiles {
     }
 
     /** Decrypts the certificates for the quorum device; empty if this node cannot, which must not block other changes. */
-    Optional<DeviceCertificates> device(SealedDevice sealed) {
+    public Optional<DeviceCertificates> device(SealedDevice sealed) {
         try {
-            return Optional.of(sealed.open(NodeDirectory.at(folder).identity()));
+            return Optional.of(sealed.open(certificates.identity()));
         } catch (ClusterException unreadable) {
             Optional<DeviceCertificates> copy = sealed.copyIn(folder.resolve(NodeFiles.DEVICE));
             if (copy.isPresent()) return copy;
@@ -314,14 +299,14 @@ public final class ChangeFiles {
     }
 
     /** Decrypts a sealed key. The caller wipes the array. */
-    byte[] opened(SealedKey sealed) {
+    public byte[] opened(SealedKey sealed) {
         byte[] envelope;
         try {
             envelope = Base64.getDecoder().decode(sealed.envelope());
         } catch (IllegalArgumentException wrong) {
             throw new ClusterException(Code.KEY_UNUSABLE, "the sealed key is not Base64", wrong);
         }
-        byte[] key = KeyEnvelope.open(envelope, NodeDirectory.at(folder).identity());
+        byte[] key = KeyEnvelope.open(envelope, certificates.identity());
         if (Digests.ofKey(key).equals(sealed.id())) return key;
         Arrays.fill(key, (byte) 0);
         throw new ClusterException(Code.KEY_UNUSABLE, "the sealed key is another one than was announced");
@@ -330,19 +315,14 @@ public final class ChangeFiles {
     private Path keep() throws IOException {
         ClusterBackup former = new ClusterBackup(folder, disk);
         Path backup = former.backup(former.newBackup(clock.instant()));
-        for (String name : List.of(CONF, ROSTER))
+        for (String name : List.of(NodeFiles.CONF, NodeFiles.ROSTER))
             if (isThere(name)) files.replace(backup.resolve(name), bytes(folder.resolve(name)), PRIVATE);
         former.prune();
         return backup;
     }
 
-    /** Moves the files of a stopped node to a backup, and returns its directory. */
-    public Path setAside() throws IOException {
-        return new ClusterBackup(folder, disk).setAside(clock.instant());
-    }
-
     private boolean isThere(String name) {
-        return Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS);
+        return NodeFiles.isThere(folder, name);
     }
 
     private static byte[] bytes(Path file) throws IOException {

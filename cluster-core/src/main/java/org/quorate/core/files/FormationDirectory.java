@@ -6,7 +6,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -23,27 +22,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directory of a replica, from its start to its end. Keeps other replicas out, also while no node runs in it.
+ * What formation adds to a data directory. Keeps other instances out, also while no node runs in it.
  * Every method blocks. Used by one thread at a time.
  */
-public final class ReplicaDirectory implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
+public final class FormationDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FormationDirectory.class);
 
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> OWNER_READS_AND_WRITES = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_WRITES = PosixFilePermissions.fromString("rwxr-xr-x");
 
+    private final DataDirectory data;
     private final Path directory;
     private final Disk disk;
-    private final Clock clock;
     private final DirectoryLock lock;
     private final boolean isTemporary;
 
-    private ReplicaDirectory(Path directory, Disk disk, Clock clock, DirectoryLock lock, boolean isTemporary) {
+    private FormationDirectory(DataDirectory data, DirectoryLock lock, boolean isTemporary) {
         this.isTemporary = isTemporary;
-        this.directory = directory;
-        this.disk = disk;
-        this.clock = clock;
+        this.data = data;
+        this.directory = data.path();
+        this.disk = data.disk();
         this.lock = lock;
     }
 
@@ -53,19 +52,19 @@ public final class ReplicaDirectory implements AutoCloseable {
      * @param isTemporary whether {@link #close} deletes it
      * @throws ClusterException if it is in use, or belongs to a node that was started in another way
      */
-    public static ReplicaDirectory open(Path directory, Disk disk, Clock clock, boolean isTemporary)
-            throws IOException {
+    public static FormationDirectory open(DataDirectory data, boolean isTemporary) throws IOException {
+        Path directory = data.path();
+        Disk disk = data.disk();
         boolean isKnown = NodeFiles.isThere(directory, NodeFiles.REPLICA);
         boolean hasPhase = NodeFiles.isThere(directory, NodeFiles.PHASE);
-        if (!hasPhase && NodeDirectory.at(directory).isInCluster()) throw otherMode(directory, "corosync.conf");
+        if (!hasPhase && data.isInCluster()) throw otherMode(directory, "corosync.conf");
         List<String> present = new ClusterBackup(directory, disk).present();
         if (!isKnown && !hasPhase && !present.isEmpty()) throw otherMode(directory, present.get(0));
         if (isKnown || hasPhase) restoreModes(directory);
         Ownership.checkDirectory(directory);
         Path own = directory.resolve(NodeFiles.REPLICA);
         new DurableFiles(disk).createDirectories(own);
-        return new ReplicaDirectory(
-                directory, disk, clock, DirectoryLock.take(own.toRealPath(), directory), isTemporary);
+        return new FormationDirectory(data, DirectoryLock.take(own.toRealPath(), directory), isTemporary);
     }
 
     private static ClusterException otherMode(Path directory, String evidence) {
@@ -116,7 +115,7 @@ public final class ReplicaDirectory implements AutoCloseable {
         return true;
     }
 
-    /** Returns what the replica remembers; empty at its first start. */
+    /** Returns what formation remembers; empty at its first start. */
     public Optional<ReplicaMemory> memory() {
         return ReplicaMemory.read(directory);
     }
@@ -127,8 +126,7 @@ public final class ReplicaDirectory implements AutoCloseable {
 
     /** Returns the phase; {@code EMPTY} unless a creation or a join is complete. */
     public FormationPhase phase() {
-        NodeDirectory node = NodeDirectory.at(directory);
-        if (!node.isInCluster() || node.isJoinPending()) return FormationPhase.EMPTY;
+        if (!data.isInCluster() || data.isJoinPending()) return FormationPhase.EMPTY;
         return PhaseFile.read(directory).orElseThrow(() -> otherMode(directory, "corosync.conf"));
     }
 
@@ -136,11 +134,11 @@ public final class ReplicaDirectory implements AutoCloseable {
         new ClusterFiles(directory, disk).writePhase(phase);
     }
 
-    /** Returns the id of the replica's cluster; empty if it has none. */
+    /** Returns the id of the cluster; empty if it has none. */
     public String cluster() {
         return phase() == FormationPhase.EMPTY
                 ? ""
-                : Fingerprint.of(NodeDirectory.at(directory).authority());
+                : Fingerprint.of(data.certificates().authority());
     }
 
     /**
@@ -158,15 +156,15 @@ public final class ReplicaDirectory implements AutoCloseable {
 
     /** Moves the files of the cluster to a backup, and returns its path. No node may run. */
     public Path setAside() throws IOException {
-        DirectoryLock ofNode = DirectoryLock.take(directory.toRealPath());
+        DirectoryLock ofNode = data.lock();
         try {
-            return new ClusterBackup(directory, disk).setAside(clock.instant());
+            return data.setAside();
         } finally {
             ofNode.close();
         }
     }
 
-    /** Lets other replicas use the directory. Idempotent. */
+    /** Lets other instances use the directory. Idempotent. */
     @Override
     public void close() throws IOException {
         lock.close();

@@ -37,7 +37,7 @@ import org.quorate.core.pki.CommonName;
 import org.quorate.core.pki.Fingerprint;
 
 /** A directory is whole or refused with what to do; certificates are what they should be and are renewed when they should be. */
-class NodeDirectoryTest {
+class DataDirectoryTest {
     private static final SomeHost HOST = new SomeHost();
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
@@ -45,23 +45,23 @@ class NodeDirectoryTest {
     Path top;
 
     private Path directory = Path.of("");
-    private NodeDirectory files = NodeDirectory.at(directory);
+    private DataDirectory files = DataDirectory.at(directory);
 
     @BeforeEach
     void create() {
         directory = top.resolve("data");
-        files = NodeDirectory.at(directory);
+        files = DataDirectory.at(directory);
         CreateOptions options = CreateOptions.of("orchard")
                 .withLink(0, new LinkParameter("10.77.0.1", 0))
                 .withLink(1, new LinkParameter("fd77::1", 9));
-        ClusterCreation.create(directory, options, HOST, at(NOW), step -> {});
+        ClusterCreation.create(DataDirectory.at(directory, at(NOW)), options, HOST, step -> {});
     }
 
     @Test
     void theCertificateOfTheNodeIsSignedByTheClustersAuthorityForItsNamesAndAddresses()
             throws GeneralSecurityException {
-        X509Certificate authority = files.authority();
-        X509Certificate own = files.identity().certificate();
+        X509Certificate authority = files.certificates().authority();
+        X509Certificate own = files.certificates().identity().certificate();
         PKIXParameters trusting = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
         trusting.setRevocationEnabled(false);
         trusting.setDate(java.util.Date.from(NOW));
@@ -114,7 +114,8 @@ class NodeDirectoryTest {
                 .containsEntry("cluster_name", "orchard")
                 .doesNotContainKeys("key", "keyfile");
         assertThat(info.toString()).doesNotContain("sss");
-        assertThat(info.fingerprint()).isEqualTo(Fingerprint.of(files.identity().certificate()));
+        assertThat(info.fingerprint())
+                .isEqualTo(Fingerprint.of(files.certificates().identity().certificate()));
     }
 
     @ParameterizedTest
@@ -166,7 +167,7 @@ class NodeDirectoryTest {
             Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString(mode));
             refused(Code.KEY_UNUSABLE, name, mode, "chmod 400 " + secret);
         }
-        files = NodeDirectory.at(Path.of("").toAbsolutePath().relativize(directory));
+        files = DataDirectory.at(Path.of("").toAbsolutePath().relativize(directory));
         refused(Code.KEY_UNUSABLE, name, "chmod 400");
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("r--------"));
         files.readWhole();
@@ -199,10 +200,9 @@ class NodeDirectoryTest {
     void filesOfAnotherClusterAreRefused() throws IOException {
         Path other = top.resolve("other");
         ClusterCreation.create(
-                other,
+                DataDirectory.at(other, at(NOW)),
                 CreateOptions.of("other").withLink(0, new LinkParameter("10.77.0.1", 0)),
                 HOST,
-                at(NOW),
                 s -> {});
         for (String name : List.of("node.pem", "node.key", "ca/ca.pem", "ca/ca.key")) {
             byte[] own = Files.readAllBytes(directory.resolve(name));
@@ -215,11 +215,11 @@ class NodeDirectoryTest {
 
     @Test
     void aDirectoryThatIsNoneIsRefusedWithWhatToDo() throws IOException {
-        files = NodeDirectory.at(top.resolve("nowhere"));
+        files = DataDirectory.at(top.resolve("nowhere"));
         refused(Code.NOT_IN_CLUSTER, "nowhere", "create");
         Files.delete(directory.resolve("corosync.conf"));
         Files.writeString(directory.resolve("create.pending"), "");
-        files = NodeDirectory.at(directory);
+        files = DataDirectory.at(directory);
         refused(Code.DATA_DIR_UNUSABLE, "is incomplete", "create the cluster again");
     }
 
@@ -239,17 +239,20 @@ class NodeDirectoryTest {
     void aGoodCertificateIsKeptAndOneThatEndsSoonIsRenewedWithTheSameKey() {
         String before = files.joinInfo(HOST).fingerprint();
         Instant soon = NOW.plus(Duration.ofDays(730 - 13));
-        assertThat(files.warnings(at(NOW))).isEmpty();
-        assertThat(files.warnings(at(soon))).singleElement().asString().contains("node.pem", "updatecerts");
+        assertThat(files.certificates().warnings(at(NOW))).isEmpty();
+        assertThat(files.certificates().warnings(at(soon)))
+                .singleElement()
+                .asString()
+                .contains("node.pem", "updatecerts");
         assertThat(update(NOW.plus(Duration.ofDays(700)), false))
                 .isEqualTo(new CertificateUpdate.Result(false, false, NOW.plus(Duration.ofDays(730)), before));
-        X509Certificate old = files.identity().certificate();
+        X509Certificate old = files.certificates().identity().certificate();
         CertificateUpdate.Result renewed = update(soon, false);
         assertThat(renewed.certificateMade()).isTrue();
         assertThat(renewed.authorityMade()).isFalse();
         assertThat(renewed.notAfter()).isEqualTo(soon.plus(Duration.ofDays(730)));
         assertThat(renewed.fingerprint()).isNotEqualTo(before);
-        assertThat(files.identity().certificate().getPublicKey()).isEqualTo(old.getPublicKey());
+        assertThat(files.certificates().identity().certificate().getPublicKey()).isEqualTo(old.getPublicKey());
         assertThat(update(soon, true).fingerprint()).isNotEqualTo(renewed.fingerprint());
         assertThat(files.readWhole().toClusterConfig().clusterName()).isEqualTo("orchard");
     }
@@ -307,7 +310,7 @@ class NodeDirectoryTest {
     }
 
     private CertificateUpdate.Result update(Instant now, boolean force) {
-        return CertificateUpdate.run(directory, force, HOST, at(now));
+        return CertificateUpdate.run(DataDirectory.at(directory, at(now)), force, HOST);
     }
 
     private void refused(Code reason, String... parts) {
