@@ -25,6 +25,7 @@ import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Pem;
 import org.quorate.core.system.FileProblem;
+import org.quorate.core.system.Resources;
 
 /**
  * Creates a cluster of one node in a directory: key, authority, certificate, configuration. The configuration is
@@ -140,13 +141,11 @@ public final class ClusterCreation {
                 directory.resolve(NodeFiles.PENDING),
                 (conf.clusterName() + "\n").getBytes(StandardCharsets.UTF_8),
                 NodeFiles.PUBLIC);
-        boolean done = false;
-        try {
+        try (Resources written = new Resources()) {
+            written.add(this::undoQuietly);
             Created created = write(conf, text);
-            done = true;
+            written.keep();
             return created;
-        } finally {
-            if (!done) undoQuietly();
         }
     }
 

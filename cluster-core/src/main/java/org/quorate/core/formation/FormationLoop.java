@@ -1,15 +1,12 @@
 package org.quorate.core.formation;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.quorate.ClusterException;
@@ -19,7 +16,7 @@ import org.quorate.core.formation.engine.FormationInput;
 import org.quorate.core.formation.engine.Task;
 import org.quorate.core.pki.LibraryProblem;
 import org.quorate.core.system.FileProblem;
-import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,27 +27,19 @@ public final class FormationLoop {
     /** Beyond it, inquiries of others are not passed on; they come again. Each other input answers an effect or a change. */
     private static final int MAX_WAITING = 1024;
 
-    /** The engine has at most one task of each kind under way; a thread that has just finished one may not be idle yet. */
-    static final int MAX_THREADS = 64;
-
-    private static final long END_SECONDS = 5;
+    private static final Duration END = Duration.ofSeconds(5);
 
     private final FormationEngine engine;
     private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
     private final List<FormationEffect> effects = new ArrayList<>();
-    private final ExecutorService tasks = new ThreadPoolExecutor(
-            0,
-            MAX_THREADS,
-            40,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            OwnThread.numbered("cluster-formation-task"));
+    private final Tasks tasks;
 
     private final long beganNanos = System.nanoTime();
     private volatile boolean isOver;
 
-    public FormationLoop(FormationEngine engine) {
+    public FormationLoop(FormationEngine engine, Tasks tasks) {
         this.engine = engine;
+        this.tasks = tasks.part();
     }
 
     private long nowNanos() {
@@ -81,20 +70,11 @@ public final class FormationLoop {
 
     /** Runs {@code work} in the background, and passes on its result or what {@code failed} makes of its failure. */
     public void begin(Callable<FormationInput> work, Function<Throwable, FormationInput> failed) {
-        Runnable task = () -> {
-            try {
-                submit(work.call());
-            } catch (Throwable failure) {
-                if (!isOver && !(failure instanceof ClusterException || failure instanceof IOException))
-                    LOG.error("internal error in formation", failure);
-                submit(failed.apply(failure));
-            }
-        };
-        try {
-            tasks.execute(task);
-        } catch (OutOfMemoryError | RejectedExecutionException noThread) {
-            submit(failed.apply(noThread)); // the node goes on, and the engine tries again
-        }
+        var unused = tasks.call("cluster-formation-task", work).whenComplete((result, failure) -> {
+            if (failure != null && !isOver && !(failure instanceof ClusterException || failure instanceof IOException))
+                LOG.error("internal error in formation", failure);
+            submit(failure == null ? result : failed.apply(failure));
+        });
     }
 
     /** Returns a failure as a phrase for users. */
@@ -111,9 +91,9 @@ public final class FormationLoop {
     }
 
     /** Interrupts the tasks and waits for them, at most 5 s. Each of them leaves the files whole or is undone later. */
-    public void endTasks() throws InterruptedException {
+    public void endTasks() {
         end();
-        tasks.shutdownNow();
-        if (!tasks.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) LOG.warn("a task of formation has not ended yet");
+        tasks.close();
+        if (!tasks.awaitEnd(END)) LOG.warn("a task of formation has not ended yet");
     }
 }

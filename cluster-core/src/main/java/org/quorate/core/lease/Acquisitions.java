@@ -15,6 +15,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.Lease;
 import org.quorate.LockOptions;
 import org.quorate.core.runtime.callback.Handover;
+import org.quorate.core.system.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,7 +127,7 @@ final class Acquisitions {
             if (failure == null) handover.deliver(wrap.apply(lease));
             else if (ifHeld.isPresent() && failure instanceof ClusterException why && why.code() == Code.REFUSED)
                 handover.deliver(ifHeld.get());
-            else handover.fail(Workers.cause(failure));
+            else handover.fail(Futures.cause(failure));
         }
 
         void setAside() {

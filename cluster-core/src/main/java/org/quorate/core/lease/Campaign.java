@@ -14,6 +14,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.LockOptions;
 import org.quorate.ServiceStatus.State;
+import org.quorate.core.system.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +85,7 @@ final class Campaign {
         (needsWatchdog ? next.lease.granted : next.lease.queued).thenRun(() -> accepted(next.lease));
         next.lease.onExpiring(left -> next.stop.raise());
         next.lease.granted.thenRunAsync(() -> serve(next, term), workers).whenComplete((served, failure) -> {
-            if (failure != null) failed(next.lease, term, Workers.cause(failure), rejections);
+            if (failure != null) failed(next.lease, term, Futures.cause(failure), rejections);
         });
         return true;
     }

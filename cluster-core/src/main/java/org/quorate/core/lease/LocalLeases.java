@@ -30,6 +30,7 @@ import org.quorate.core.store.lease.LeaseInput;
 import org.quorate.core.store.lease.LeaseTable;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,7 +153,7 @@ final class LocalLeases implements LocalLease.Owner {
     public CompletableFuture<Void> verify(LocalLease lease) {
         if (!lease.isValid()) return CompletableFuture.failedFuture(lost(lease));
         return store.latest().handle((latest, failure) -> {
-            if (failure != null && lease.isValid()) throw new CompletionException(Workers.cause(failure));
+            if (failure != null && lease.isValid()) throw new CompletionException(Futures.cause(failure));
             if (!lease.isValid()
                     || latest.get(Tree.heldPath(lease.fencingToken())).isEmpty()) throw lost(lease);
             return null;

@@ -17,6 +17,7 @@ import org.quorate.ServiceStatus.State;
 import org.quorate.core.store.lease.HandoverEffect;
 import org.quorate.core.store.lease.HandoverEffect.Step;
 import org.quorate.core.store.lease.HandoverInput;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,7 +126,7 @@ final class Sending implements MovableService.Attempt {
         try {
             stop.interrupting(this::send);
         } catch (Throwable thrown) {
-            Throwable cause = Workers.cause(thrown);
+            Throwable cause = Futures.cause(thrown);
             boolean isExpected = cause instanceof IOException || cause instanceof ClusterException;
             if (!decided.isDone() && !isExpected) LOG.warn("service \"{}\" could not depart", asked.service(), cause);
             fail(isExpected && cause.getMessage() != null ? cause.getMessage() : cause.toString(), isLasting(cause));
@@ -190,7 +191,7 @@ final class Sending implements MovableService.Attempt {
             stream.complete(opening.join());
             return stream.join();
         } catch (RuntimeException failed) {
-            if (!(Workers.cause(failed) instanceof ClusterException known)) throw failed;
+            if (!(Futures.cause(failed) instanceof ClusterException known)) throw failed;
             if (known.code() == Code.QUEUE_FULL) throw known;
             if (known.code() == Code.NOT_FOUND)
                 throw new HandoverWire.Refusal(

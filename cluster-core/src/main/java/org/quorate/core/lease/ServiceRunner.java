@@ -13,6 +13,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.ServiceStatus.State;
 import org.quorate.SingletonTask;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,7 +150,7 @@ record ServiceRunner(
             if (bad == MAX_BAD_CHECKS) return bad + " health checks in a row failed or were late; the last " + problem;
             if (check.isDone())
                 check = check.thenApplyAsync(last -> task.isHealthy() ? "" : "returned false", workers)
-                        .exceptionally(thrown -> "threw " + Workers.cause(thrown));
+                        .exceptionally(thrown -> "threw " + Futures.cause(thrown));
         }
         return "";
     }

@@ -1,7 +1,6 @@
 package org.quorate.core.lease;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -13,6 +12,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.NodeId;
 import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.callback.PendingRequests;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +60,7 @@ final class Workers implements Executor {
         CompletableFuture<T> reply = new CompletableFuture<>();
         source.whenComplete((value, failure) -> answer(() -> {
             if (failure == null) reply.complete(value);
-            else reply.completeExceptionally(cause(failure));
+            else reply.completeExceptionally(Futures.cause(failure));
         }));
         return callbacks.future(reply);
     }
@@ -86,10 +86,6 @@ final class Workers implements Executor {
                 Code.QUEUE_FULL,
                 limit + " results of locks are waiting for their callback; try again later, and check that no listener"
                         + " blocks")));
-    }
-
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Lets idle threads end at once. Holders that are still stopping keep theirs. */

@@ -27,6 +27,7 @@ import org.quorate.core.join.server.JoinerKey;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Pem;
 import org.quorate.core.reconfig.ChangeService;
+import org.quorate.core.system.Futures;
 
 /** Admits joining nodes by changing the cluster's configuration. */
 final class ClusterAdmission implements Admission {

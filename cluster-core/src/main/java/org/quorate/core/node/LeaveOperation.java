@@ -16,6 +16,7 @@ import org.quorate.Progress;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.Membership;
 import org.quorate.core.system.FileProblem;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 
 /**

@@ -29,6 +29,8 @@ import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ final class MemberServices implements AutoCloseable {
     private final @Nullable AutoCloseable joinPort;
     private final Optional<FormedMember> formed;
     private final NodeEnvironment environment;
+    private final Tasks tasks;
 
     private MemberServices(
             ChangeService changes,
@@ -51,7 +54,9 @@ final class MemberServices implements AutoCloseable {
             TokenFile tokens,
             @Nullable AutoCloseable joinPort,
             Optional<FormedMember> formed,
-            NodeEnvironment environment) {
+            NodeEnvironment environment,
+            Tasks tasks) {
+        this.tasks = tasks;
         this.environment = environment;
         this.changes = changes;
         this.probes = probes;
@@ -81,11 +86,13 @@ final class MemberServices implements AutoCloseable {
         LocalHost host = environment.host();
         PasswordFile password = new PasswordFile(directory);
         TokenFile tokens = new TokenFile(directory);
+        Tasks tasks = Tasks.start("cluster");
         ChangeService changes = new ChangeService(
                 new NodeCluster(node, formed.map(FormedMember::rules).orElse(ChangeRules.NONE)),
                 Optional.of(runtime.probes()).filter(ProbingNode::canProbe),
                 directory,
                 host,
+                tasks,
                 removed);
         ClusterProbes probes = null;
         AutoCloseable joinPort = null;
@@ -100,9 +107,9 @@ final class MemberServices implements AutoCloseable {
                 joinPort = open(member, environment.joinAddress(stored.entry()), stored);
             changes.publishRenewedCertificate();
             done = true;
-            return new MemberServices(changes, probes, password, tokens, joinPort, formed, environment);
+            return new MemberServices(changes, probes, password, tokens, joinPort, formed, environment, tasks);
         } finally {
-            if (!done) closeAll(joinPort, probes, changes);
+            if (!done) Resources.closeQuietly(joinPort, probes, changes, tasks);
         }
     }
 
@@ -144,6 +151,10 @@ final class MemberServices implements AutoCloseable {
     /** Returns the fingerprint of the cluster's authority, which no other cluster has. */
     String authority() {
         return Fingerprint.of(environment.directory().certificates().authority());
+    }
+
+    Tasks tasks() {
+        return tasks;
     }
 
     LocalHost host() {
@@ -189,17 +200,6 @@ final class MemberServices implements AutoCloseable {
     /** Closes the join port first, so that no joining node waits for a change that this node no longer makes. */
     @Override
     public void close() {
-        closeAll(joinPort, probes, changes);
-    }
-
-    /** Closes each service that exists, even if an earlier one fails. */
-    static void closeAll(@Nullable AutoCloseable... services) {
-        for (AutoCloseable each : services) {
-            try {
-                if (each != null) each.close();
-            } catch (Exception | Error failure) {
-                LOG.warn("could not close a service", failure);
-            }
-        }
+        Resources.closeQuietly(joinPort, probes, changes, tasks);
     }
 }

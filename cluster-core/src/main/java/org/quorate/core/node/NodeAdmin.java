@@ -84,10 +84,9 @@ final class NodeAdmin implements ClusterAdmin {
         return NodeFuture.of(result, node::inCallback);
     }
 
-    /** Runs a task that may block on a thread of its own. */
+    /** Runs a task that may block in the background. */
     private <T> CompletableFuture<T> task(Supplier<T> operation) {
-        CompletableFuture<T> result = OwnThread.call(OwnThread.name(node.id(), "admin"), operation::get);
-        return NodeFuture.of(result, node::inCallback);
+        return future(() -> services.get().tasks().call(OwnThread.name(node.id(), "admin"), operation::get));
     }
 
     private CompletableFuture<ChangeReport> change(ConfEdit edit) {
@@ -112,14 +111,12 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public CompletableFuture<Void> setJoinPassword(char[] password) {
         char[] copy = password.clone();
-        return task(() -> {
-            try {
-                services.get().setPassword(copy);
-                return null;
-            } finally {
-                Arrays.fill(copy, '\0');
-            }
+        CompletableFuture<Void> result = task(() -> {
+            services.get().setPassword(copy);
+            return null;
         });
+        var unused = result.whenComplete((set, failure) -> Arrays.fill(copy, '\0'));
+        return result;
     }
 
     @Override

@@ -31,6 +31,7 @@ import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.runtime.Membership;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.system.Futures;
 
 /** The cluster of a running node, for changes of its configuration. Thread-safe. */
 public final class NodeCluster implements ChangeCluster {

@@ -29,6 +29,7 @@ import org.quorate.core.formation.engine.Outcome;
 import org.quorate.core.join.server.FormationPort;
 import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.reconfig.ChangeRules;
+import org.quorate.core.system.Futures;
 
 /** One run of a replica's node, and what formation does in its cluster. Methods block. Thread-safe. */
 final class ReplicaNode implements FormedMember {

@@ -24,6 +24,7 @@ import org.quorate.core.join.server.FormationPort;
 import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 
 /** A replica's side of all inquiries: its join port, its rounds, and what it shows in both. Thread-safe. */
 final class ReplicaPort implements Replica, AutoCloseable {
@@ -122,6 +123,6 @@ final class ReplicaPort implements Replica, AutoCloseable {
 
     @Override
     public void close() {
-        MemberServices.closeAll(inquirer, server, bound, secret);
+        Resources.closeQuietly(inquirer, server, bound, secret);
     }
 }

@@ -40,7 +40,9 @@ import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.system.FileProblem;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,7 +161,7 @@ final class ReplicaStart {
         } catch (IOException failed) {
             throw FileProblem.unusable(dataDir, failed);
         } finally {
-            if (!done) MemberServices.closeAll(taken == null ? null : taken.port(), secret, directory);
+            if (!done) Resources.closeQuietly(taken == null ? null : taken.port(), secret, directory);
         }
     }
 
@@ -258,7 +260,7 @@ final class ReplicaStart {
                 return new Taken(
                         place, port, free(place.linkBeside(port.address().getPort())));
             } catch (ClusterException refused) {
-                MemberServices.closeAll(port);
+                Resources.closeQuietly(port);
                 if (refused.code() != Code.PORT_BUSY || places.size() == 1) throw refused;
                 busy = refused;
             }

@@ -24,6 +24,7 @@ import org.quorate.core.pki.ArbiterAuthority;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 import org.quorate.internal.Services;
 import org.quorate.spi.ArbiterProvider;
 
@@ -81,7 +82,7 @@ final class RunningArbiter implements Arbiter {
         } catch (IOException failed) {
             throw FileProblem.unusable(path, failed);
         } finally {
-            if (started == null) MemberServices.closeAll(setup, votes, lock);
+            if (started == null) Resources.closeQuietly(setup, votes, lock);
         }
     }
 
@@ -126,6 +127,6 @@ final class RunningArbiter implements Arbiter {
     @Override
     public synchronized void close() {
         isClosed = true;
-        MemberServices.closeAll(setup, votes, lock);
+        Resources.closeQuietly(setup, votes, lock);
     }
 }

@@ -37,7 +37,10 @@ import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.address.AddressTable;
 import org.quorate.core.runtime.callback.NodeFuture;
 import org.quorate.core.system.FileProblem;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +56,7 @@ final class RunningReplica implements FormationEffect.Host {
     private final ReplicaPort port;
     private final PlaceCheck place;
     private final Function<NodeSettings, NodeParts> builder;
+    private final Tasks tasks = Tasks.start("cluster");
     private final FormationLoop loop;
     private final CompletableFuture<EmbeddedClusterManager> formed = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -81,7 +85,7 @@ final class RunningReplica implements FormationEffect.Host {
         this.files = files;
         this.port = port;
         this.builder = builder;
-        this.loop = new FormationLoop(new FormationEngine(settings));
+        this.loop = new FormationLoop(new FormationEngine(settings), tasks);
         this.addresses = new AddressTable(settings.link());
     }
 
@@ -133,10 +137,8 @@ final class RunningReplica implements FormationEffect.Host {
             port.close();
             stopNode(Optional.ofNullable(why));
             loop.endTasks();
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
         } finally {
-            MemberServices.closeAll(files);
+            Resources.closeQuietly(tasks, files);
             formed.completeExceptionally(
                     why != null ? why : new ClusterException(Code.CLOSED, "the replica was closed"));
             if (why == null) ended.complete(null);

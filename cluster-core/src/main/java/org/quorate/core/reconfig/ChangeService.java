@@ -10,11 +10,9 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +43,8 @@ import org.quorate.core.reconfig.ChangePlan.ChangeIntent;
 import org.quorate.core.reconfig.ChangePlan.Purpose;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,13 +69,17 @@ public final class ChangeService implements AutoCloseable {
     private final ChangeCluster cluster;
     private final ConfigKeeper keeper;
     private final ConfigChange.Context context;
+    private final Tasks tasks;
+
     /** Makes one change after the other. */
-    private final ThreadPoolExecutor changes;
+    private final Executor changes;
 
     private final Map<Long, CompletableFuture<?>> open = new ConcurrentHashMap<>();
     private final AtomicLong tickets = new AtomicLong();
     /** Keeps the files up to date. */
-    private final ScheduledThreadPoolExecutor updates;
+    private final Executor updates;
+
+    private final AtomicBoolean isUpdateDue = new AtomicBoolean();
 
     private boolean isWaiting; // confined to updates
     private boolean isAdmitting; // confined to updates
@@ -92,8 +96,9 @@ public final class ChangeService implements AutoCloseable {
             Optional<ProbingNode> probing,
             DataDirectory directory,
             LocalHost host,
+            Tasks ofNode,
             Consumer<String> removed) {
-        this(cluster, probing, directory, host, LINK_TIMEOUT, removed);
+        this(cluster, probing, directory, host, ofNode, LINK_TIMEOUT, removed);
     }
 
     ChangeService(
@@ -101,6 +106,7 @@ public final class ChangeService implements AutoCloseable {
             Optional<ProbingNode> probing,
             DataDirectory directory,
             LocalHost host,
+            Tasks ofNode,
             Duration linkTimeout,
             Consumer<String> removed) {
         this.self = cluster.self();
@@ -111,23 +117,14 @@ public final class ChangeService implements AutoCloseable {
                 cluster, files, System::nanoTime, () -> linkProbing.ifPresent(LinkProbing::close), removed);
         this.context = new ConfigChange.Context(
                 cluster, files, keeper, host, directory.random(), System::nanoTime, linkTimeout);
-        this.changes = new ThreadPoolExecutor(
-                1,
-                1,
-                1,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                OwnThread.single(threadName("changes")));
-        changes.allowCoreThreadTimeOut(true);
-        this.updates = new ScheduledThreadPoolExecutor(1, OwnThread.single(threadName("configuration")));
-        updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        run(keeper::begin);
-        boolean hasBegun = false;
-        try {
-            cluster.begin(new ConfigMember(cluster, files, keeper, host, linkProbing), () -> run(this::update));
-            hasBegun = true;
-        } finally {
-            if (!hasBegun) close();
+        this.tasks = ofNode.part();
+        this.changes = tasks.serial(threadName("changes"), MAX_WAITING);
+        this.updates = tasks.serial(threadName("configuration"), MAX_WAITING);
+        try (Resources opened = new Resources()) {
+            opened.add(this);
+            run(keeper::begin);
+            cluster.begin(new ConfigMember(cluster, files, keeper, host, linkProbing), this::changed);
+            opened.keep();
         }
     }
 
@@ -137,26 +134,24 @@ public final class ChangeService implements AutoCloseable {
 
     // the files follow the store
 
+    private void changed() {
+        if (isUpdateDue.getAndSet(true)) return;
+        run(() -> {
+            isUpdateDue.set(false);
+            update();
+        });
+    }
+
     private void run(Runnable task) {
-        later(Duration.ZERO, task);
+        try {
+            updates.execute(task);
+        } catch (RejectedExecutionException fullOrStopping) {
+            later(RETRY, task);
+        }
     }
 
     private void later(Duration delay, Runnable task) {
-        try {
-            var unused = updates.schedule(
-                    () -> {
-                        try {
-                            task.run();
-                        } catch (RuntimeException | Error failure) {
-                            if (!updates.isShutdown())
-                                LOG.error("node {}: cannot update the configuration", self, failure);
-                        }
-                    },
-                    delay.toNanos(),
-                    TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException stopping) {
-            LOG.debug("node {} is stopping", self);
-        }
+        var unused = tasks.after(delay, () -> run(task));
     }
 
     private void update() {
@@ -223,12 +218,12 @@ public final class ChangeService implements AutoCloseable {
                         throw refused(Code.BUSY, "another change of this node has taken too long; nothing has changed");
                     result.complete(task.apply(options.timeout(rest)));
                 } catch (Throwable failure) {
-                    result.completeExceptionally(changes.isShutdown() ? ChangeErrors.over() : failure);
+                    result.completeExceptionally(tasks.isClosed() ? ChangeErrors.over() : failure);
                 }
             });
         } catch (RejectedExecutionException full) {
             result.completeExceptionally(
-                    changes.isShutdown()
+                    tasks.isClosed()
                             ? ChangeErrors.over()
                             : refused(Code.BUSY, "this node already has " + MAX_WAITING + " changes to make"));
         }
@@ -397,7 +392,7 @@ public final class ChangeService implements AutoCloseable {
 
     /** Compares the configuration in use with the stored one and those of the others, within 5 s. */
     public CompletableFuture<ConfigComparison> compare() {
-        return OwnThread.call(threadName("comparison"), () -> new PeerComparison(cluster, files).compare());
+        return tasks.call(threadName("comparison"), () -> new PeerComparison(cluster, files).compare());
     }
 
     /**
@@ -421,9 +416,9 @@ public final class ChangeService implements AutoCloseable {
     /** Takes no part any more. Changes that are not complete fail. Idempotent. */
     @Override
     public void close() {
-        changes.shutdownNow();
+        tasks.close();
         open.values().forEach(each -> each.completeExceptionally(ChangeErrors.over()));
-        updates.shutdownNow();
+
         cluster.close();
         linkProbing.ifPresent(LinkProbing::close);
     }

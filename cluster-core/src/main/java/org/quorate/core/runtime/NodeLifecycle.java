@@ -34,6 +34,7 @@ import org.quorate.core.runtime.loop.TransportReports;
 import org.quorate.core.runtime.state.RingIdFile;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.QuorumEngine;
 import org.quorate.spi.TransportSession;
@@ -176,10 +177,8 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
     /** Opens the data directory, the services, the quorum provider, the engine and the sockets, in this order. */
     private void open() throws IOException {
         ConfigReader.checkKey(settings.config(), settings.key());
-        StateStore store = stores.apply(settings);
-        @Nullable TransportSession session = null;
-        boolean begun = false;
-        try {
+        try (Resources opened = new Resources()) {
+            StateStore store = opened.add(stores.apply(settings));
             OutdatedList outdatedList = new OutdatedList(settings.source(), store);
             outdatedList.checkStart();
             long sequence = RingIdFile.read(store, self);
@@ -198,20 +197,15 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
             PeerLinks links = new PeerLinks(addresses, settings.config(), planned);
             ConfigReader reader = new ConfigReader(self, settings.source(), links);
             NodeDriver driver = new NodeDriver(self, engine.engine(), store, events, reader, outdatedList);
-            session = NodeResources.transport(settings, options)
-                    .open(links.usable(), new TransportReports(self, driver, events));
-            begun = begin(new Running(session, store, driver, engine, links), sequence);
-            if (begun) {
+            TransportSession session = opened.add(NodeResources.transport(settings, options)
+                    .open(links.usable(), new TransportReports(self, driver, events)));
+            if (begin(new Running(session, store, driver, engine, links), sequence)) {
+                opened.keep();
                 followAddresses(session, links);
                 listenForLifelines(session);
             }
         } finally {
             settings.wipeKey(); // the transport keeps its own copy
-            if (!begun) {
-                TransportSession unused = session;
-                if (unused != null) closeEach(unused::close);
-                closeEach(store::close);
-            }
         }
     }
 
@@ -406,10 +400,10 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
     private void release(Stopped last) {
         Running opened = last.opened;
         try {
-            if (opened != null) closeEach(opened.session::close, opened.driver::endRecording);
-            closeEach(quorumHost::close);
+            if (opened != null) Resources.closeQuietly(opened.session, opened.driver::endRecording);
+            Resources.closeQuietly(quorumHost::close);
             closeServices(); // again, if the node has not failed
-            if (opened != null) closeEach(opened.store::close);
+            if (opened != null) Resources.closeQuietly(opened.store);
         } finally {
             settings.wipeKey();
             parts.callbacks.postAlways(() -> {
@@ -423,17 +417,7 @@ final class NodeLifecycle implements EventDispatcher.Lifecycle {
 
     private void closeServices() {
         List<NodeService> all = services;
-        for (int i = all.size() - 1; i >= 0; i--) closeEach(all.get(i)::close);
-    }
-
-    private void closeEach(Runnable... resources) {
-        for (Runnable each : resources) {
-            try {
-                each.run();
-            } catch (RuntimeException | Error fault) {
-                LOG.warn("node {}: could not release a resource", self, fault);
-            }
-        }
+        for (int i = all.size() - 1; i >= 0; i--) Resources.closeQuietly(all.get(i));
     }
 
     private boolean isStopped() {

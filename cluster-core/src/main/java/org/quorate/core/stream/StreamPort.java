@@ -23,6 +23,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.StreamOptions;
 import org.quorate.core.config.NumericAddress;
+import org.quorate.core.system.Resources;
 import org.quorate.core.system.ServiceLoop;
 
 /**
@@ -88,7 +89,7 @@ final class StreamPort implements AutoCloseable {
     /** Stops listening on addresses that the node no longer has. */
     synchronized void retain(Collection<InetAddress> addresses) {
         listeners.forEach((address, listener) -> {
-            if (!addresses.contains(address)) TlsChannel.closeQuietly(listener);
+            if (!addresses.contains(address)) Resources.closeQuietly(listener);
         });
         listeners.keySet().retainAll(addresses);
     }
@@ -192,15 +193,15 @@ final class StreamPort implements AutoCloseable {
     private void turnAway(SocketChannel socket) {
         counters.withoutTicket.increment();
         waiting.remove(socket);
-        TlsChannel.closeQuietly(socket);
+        Resources.closeQuietly(socket);
     }
 
     /** Frees the port before it returns. */
     @Override
     public synchronized void close() {
-        TlsChannel.closeQuietly(selector);
+        Resources.closeQuietly(selector);
         retain(List.of());
-        waiting.keySet().forEach(TlsChannel::closeQuietly);
+        waiting.keySet().forEach(Resources::closeQuietly);
         waiting.clear();
         tickets.values().forEach(each -> each.guest.missed());
         tickets.clear();

@@ -45,6 +45,7 @@ import org.quorate.core.stream.Introduction.Refusal;
 import org.quorate.core.stream.Introduction.Request;
 import org.quorate.core.stream.Introductions.Answer;
 import org.quorate.core.stream.Introductions.Call;
+import org.quorate.core.system.Resources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -445,7 +446,7 @@ public final class StreamService implements NodeService {
                 threads.named("stream-" + call.request().name()).execute(() -> accept(socket));
             } catch (OutOfMemoryError noThread) {
                 slot.free();
-                TlsChannel.closeQuietly(socket);
+                Resources.closeQuietly(socket);
                 throw noThread;
             }
         }

@@ -32,6 +32,7 @@ import javax.net.ssl.TrustManager;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Trust;
+import org.quorate.core.system.Resources;
 
 /**
  * TLS 1.3 on a non-blocking socket, between two known keys. Unlike with {@code SSLSocket}, waiting is a separate step
@@ -127,15 +128,12 @@ final class TlsChannel implements AutoCloseable {
 
     private static TlsChannel establish(
             SocketChannel socket, Identity own, String peerKey, boolean isClient, Steps steps) throws IOException {
-        AutoCloseable opened = socket;
-        try {
-            TlsChannel tls = new TlsChannel(socket, own, peerKey, isClient);
-            opened = tls;
+        try (Resources opened = new Resources()) {
+            opened.add(socket);
+            TlsChannel tls = opened.add(new TlsChannel(socket, own, peerKey, isClient));
             steps.run(tls);
+            opened.keep();
             return tls;
-        } catch (IOException | RuntimeException | Error failure) {
-            closeQuietly(opened);
-            throw failure;
         }
     }
 
@@ -286,15 +284,7 @@ final class TlsChannel implements AutoCloseable {
     public void close() {
         wake();
         // after wake(), the map does not change any more
-        selectors.values().forEach(TlsChannel::closeQuietly);
-        closeQuietly(socket);
-    }
-
-    static void closeQuietly(AutoCloseable resource) {
-        try {
-            resource.close();
-        } catch (Exception ignored) {
-            // the descriptor is released nevertheless
-        }
+        selectors.values().forEach(Resources::closeQuietly);
+        Resources.closeQuietly(socket);
     }
 }

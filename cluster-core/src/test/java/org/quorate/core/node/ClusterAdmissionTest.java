@@ -21,6 +21,7 @@ import org.quorate.core.join.AdmissionContract;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.reconfig.ChangeService;
 import org.quorate.core.runtime.NewNode;
+import org.quorate.core.system.SharedTasks;
 import org.quorate.core.system.SystemHost;
 import org.quorate.interop.Await;
 import org.quorate.testkit.FreePort;
@@ -57,7 +58,12 @@ class ClusterAdmissionTest extends AdmissionContract {
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
         changes = new ChangeService(
-                new NodeCluster(node), Optional.empty(), DataDirectory.at(folder, clock), host, why -> {});
+                new NodeCluster(node),
+                Optional.empty(),
+                DataDirectory.at(folder, clock),
+                host,
+                SharedTasks.ALL,
+                why -> {});
         admission = new ClusterAdmission(changes, node.runtime()::status, host);
         Await.until(Duration.ofSeconds(60), "changes are possible", () -> "", admission::isCurrent);
     }

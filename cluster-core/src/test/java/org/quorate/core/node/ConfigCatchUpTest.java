@@ -267,11 +267,7 @@ class ConfigCatchUpTest {
 
         @Override
         public StoredConfig.WithKey configWithKey() {
-            try {
-                return DataDirectory.at(folder).config().readWithKey();
-            } catch (IOException unreadable) {
-                throw new AssertionError(unreadable);
-            }
+            return DataDirectory.at(folder).config().readWithKey();
         }
 
         @Override

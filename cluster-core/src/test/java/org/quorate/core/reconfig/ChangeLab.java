@@ -56,6 +56,7 @@ import org.quorate.core.runtime.NewNode;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.ProbingNode;
 import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
+import org.quorate.core.system.SharedTasks;
 import org.quorate.core.system.SystemHost;
 import org.quorate.spi.LinkProbes;
 import org.quorate.spi.ProbeSession;
@@ -186,6 +187,7 @@ final class ChangeLab implements AutoCloseable {
                         old.contains(id) ? Optional.empty() : Optional.of(new Mistaken(id, node.probes())),
                         files,
                         new BoastfulHost(),
+                        SharedTasks.ALL,
                         Duration.ofSeconds(12),
                         why -> removed.add(id + ": " + why)));
     }

@@ -43,6 +43,7 @@ import org.quorate.core.pki.Pem;
 import org.quorate.core.stream.Introduction.Invitation;
 import org.quorate.core.stream.Introduction.Request;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 import org.quorate.testing.TestCluster;
 
 /** Who reaches a handler. The test takes the steps of {@code open} itself, so that it can get one of them wrong. */
@@ -131,7 +132,7 @@ class StreamAdmissionTest {
             assertThat(silent.get(0).getInputStream().read()).isEqualTo(-1);
             assertAdmitted(invitation());
         } finally {
-            silent.forEach(TlsChannel::closeQuietly);
+            silent.forEach(Resources::closeQuietly);
         }
     }
 
@@ -165,7 +166,7 @@ class StreamAdmissionTest {
                 @Override
                 public void arrived(SocketChannel socket) {
                     events.add("arrived");
-                    TlsChannel.closeQuietly(socket);
+                    Resources.closeQuietly(socket);
                 }
 
                 @Override

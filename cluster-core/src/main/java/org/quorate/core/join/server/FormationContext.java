@@ -11,6 +11,7 @@ import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.auth.LoginThrottle;
 import org.quorate.core.join.inquiry.Replica;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.system.Resources;
 
 /** The state that all sessions of a replica's join port share. Thread-safe. */
 final class FormationContext {
@@ -68,7 +69,7 @@ final class FormationContext {
 
     synchronized void stopServing() {
         member = null;
-        served.forEach(Lane::close);
+        served.forEach(Resources::closeQuietly);
         served.clear();
     }
 

@@ -18,6 +18,7 @@ import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.auth.Pass;
 import org.quorate.core.join.inquiry.Inquirer;
 import org.quorate.core.join.inquiry.Replica;
+import org.quorate.core.system.Resources;
 import org.quorate.core.system.ServiceLoop;
 
 /**
@@ -84,7 +85,7 @@ public final class FormationPort implements AutoCloseable {
             port.socket().bind(bind, BACKLOG);
             return new Bound(port);
         } catch (IOException refused) {
-            if (port != null) Lane.close(port);
+            if (port != null) Resources.closeQuietly(port);
             throw JoinServer.busy("join", bind, refused);
         }
     }
@@ -131,7 +132,7 @@ public final class FormationPort implements AutoCloseable {
 
         @Override
         public void close() {
-            Lane.close(port);
+            Resources.closeQuietly(port);
         }
     }
 
@@ -183,7 +184,7 @@ public final class FormationPort implements AutoCloseable {
                                     context, new Session(socket, source, timeout, counters), hasSecret)
                             .run(first));
         } catch (RuntimeException | Error failed) {
-            Lane.close(peer);
+            Resources.closeQuietly(peer);
             throw failed;
         }
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
+import org.quorate.core.system.Resources;
 import org.quorate.core.system.ServiceLoop;
 
 /**
@@ -108,7 +109,7 @@ public final class JoinServer implements AutoCloseable {
         } catch (IOException refused) {
             throw busy(purpose, bind, refused);
         } finally {
-            if (!done && socket != null) Lane.close(socket);
+            if (!done && socket != null) Resources.closeQuietly(socket);
         }
     }
 
@@ -144,7 +145,7 @@ public final class JoinServer implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Lane.close(socket);
+        Resources.closeQuietly(socket);
         lane.stop();
         timeouts.shutdownNow();
         try {

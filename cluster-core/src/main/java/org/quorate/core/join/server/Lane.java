@@ -1,7 +1,5 @@
 package org.quorate.core.join.server;
 
-import java.io.Closeable;
-import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
@@ -12,6 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.quorate.core.system.Resources;
 
 /** Serves accepted connections on its own threads, within its own {@link JoinLimits}. Thread-safe. */
 final class Lane {
@@ -50,21 +49,19 @@ final class Lane {
         String source = ConnectionLimit.source(peer.getInetAddress());
         if (!sources.begin(source, System.nanoTime())) {
             counters.add(JoinCounter.REFUSED_BUSY);
-            close(peer);
+            Resources.closeQuietly(peer);
             return;
         }
         SessionTimeout timeout = new SessionTimeout(peer, timeouts, () -> sources.refund(source));
-        boolean taken = false;
-        try {
+        try (Resources refused = new Resources()) {
+            refused.add(() -> end(peer, source, timeout)); // also if no thread can be created
             open.add(peer);
             timeout.set(limits.loginTimeout().minus(ago));
             sessions.execute(() -> run(handler, peer, source, timeout));
-            taken = true;
+            refused.keep();
             counters.add(JoinCounter.ACCEPTED);
         } catch (RejectedExecutionException full) {
             counters.add(JoinCounter.REFUSED_BUSY);
-        } finally {
-            if (!taken) end(peer, source, timeout); // also if no thread could be created
         }
     }
 
@@ -78,23 +75,15 @@ final class Lane {
 
     private void end(Socket peer, String source, SessionTimeout timeout) {
         timeout.cancel();
-        close(peer);
+        Resources.closeQuietly(peer);
         open.remove(peer);
         sources.end(source);
-    }
-
-    static void close(Closeable peer) {
-        try {
-            peer.close();
-        } catch (IOException gone) {
-            // closed anyway
-        }
     }
 
     /** Closes all connections and takes no more. */
     void stop() {
         sessions.shutdown();
-        open.forEach(Lane::close);
+        open.forEach(Resources::closeQuietly);
         sessions.shutdownNow();
     }
 

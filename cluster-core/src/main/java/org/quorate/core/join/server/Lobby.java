@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import org.quorate.core.system.Resources;
 
 /**
  * Accepts connections and holds each until its first TLS record has arrived, without a thread for it. When it is full,
@@ -109,7 +110,7 @@ final class Lobby {
     private void drop(Guest guest, JoinCounter why) {
         waiting.remove(guest);
         counters.add(why);
-        Lane.close(guest.channel());
+        Resources.closeQuietly(guest.channel());
     }
 
     /** Ends the wait of {@link #step}. */
@@ -119,8 +120,8 @@ final class Lobby {
 
     /** Closes the port and the connections that wait. */
     void close() {
-        Lane.close(selector);
-        Lane.close(port);
-        waiting.forEach(guest -> Lane.close(guest.channel()));
+        Resources.closeQuietly(selector);
+        Resources.closeQuietly(port);
+        waiting.forEach(guest -> Resources.closeQuietly(guest.channel()));
     }
 }

@@ -1,6 +1,5 @@
 package org.quorate.core.join.server;
 
-import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -8,6 +7,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.quorate.core.system.Resources;
 
 /** Closes a peer's socket after a timeout. Thread-safe. */
 final class SessionTimeout {
@@ -38,26 +38,18 @@ final class SessionTimeout {
             closing = timer.schedule(
                     () -> {
                         expired = true;
-                        closePeer();
+                        Resources.closeQuietly(peer);
                     },
                     Math.max(left, 0),
                     TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
-            closePeer();
+            Resources.closeQuietly(peer);
         }
     }
 
     /** Returns the time until the socket is closed. */
     synchronized long nanosLeft() {
         return closing == null ? 0 : closing.getDelay(TimeUnit.NANOSECONDS);
-    }
-
-    private void closePeer() {
-        try {
-            peer.close();
-        } catch (IOException ignored) {
-            // closed anyway
-        }
     }
 
     synchronized void cancel() {

@@ -34,6 +34,7 @@ import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Trust;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 
 /**
  * A connection over TLS 1.3 that carries messages: a length of four bytes, then as many bytes of JSON. Used by one
@@ -125,11 +126,11 @@ public final class JoinConnection implements AutoCloseable {
             Duration totalTimeout,
             SecureRandom random)
             throws IOException {
-        Socket plain = SocketChannel.open().socket(); // an interrupt of this thread closes a channel's socket
         Trust trust = new Trust(accepted);
         CountDownLatch ended = new CountDownLatch(1);
-        boolean done = false;
-        try {
+        try (Resources opened = new Resources()) {
+            Socket plain = opened.add(SocketChannel.open().socket()); // an interrupt of this thread closes it
+            opened.add(ended::countDown);
             closeAfter(plain, totalTimeout, ended);
             plain.setTcpNoDelay(true);
             plain.connect(member, millis(connectTimeout));
@@ -138,13 +139,8 @@ public final class JoinConnection implements AutoCloseable {
             if (!passes.isEmpty()) offer(tls, passes);
             handshake(tls, trust);
             JoinConnection connection = new JoinConnection(plain, tls, trust, ended);
-            done = true;
+            opened.keep();
             return connection;
-        } finally {
-            if (!done) {
-                ended.countDown();
-                plain.close();
-            }
         }
     }
 
@@ -352,10 +348,6 @@ public final class JoinConnection implements AutoCloseable {
     @Override
     public void close() {
         ended.countDown();
-        try {
-            plain.close(); // closing the TLS socket could wait for the peer
-        } catch (IOException gone) {
-            // closed anyway
-        }
+        Resources.closeQuietly(plain); // closing the TLS socket could wait for the peer
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,6 +32,7 @@ import org.quorate.core.protocol.request.RequestInput;
 import org.quorate.core.protocol.request.RequestInput.Target;
 import org.quorate.core.protocol.wire.GroupName;
 import org.quorate.core.protocol.wire.RequestMessage;
+import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Durations;
 import org.quorate.spi.EventLoop;
@@ -338,8 +338,7 @@ final class RequestHandle implements RequestGroup, RequestEffect.Host, GroupHand
     }
 
     private void failed(long call, Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable cause = Futures.cause(thrown);
         String message = cause.getMessage();
         String error = message == null || message.isEmpty() ? cause.getClass().getName() : message;
         submit(new RequestInput.Failed(call, error));

@@ -32,6 +32,7 @@ import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.HostDisk;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
 import org.quorate.internal.StateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,12 +80,10 @@ public final class FileStateStore implements StateStore {
         this.lock = lock;
         this.slots = new StateSlots(directory, files, FILE_MODE);
         this.writer = new Writer(node);
-        boolean done = false;
-        try {
+        try (Resources opened = new Resources()) {
+            opened.add(slots);
             writer.prestartCoreThread(); // the system may have no thread left later
-            done = true;
-        } finally {
-            if (!done) slots.close();
+            opened.keep();
         }
     }
 
@@ -110,14 +109,11 @@ public final class FileStateStore implements StateStore {
 
     /** Opens the store on {@code disk}, in an existing directory. */
     static FileStateStore open(Path real, NodeId node, Duration retryTimeout, Disk disk) throws IOException {
-        DirectoryLock lock = DirectoryLock.take(real);
-        boolean done = false;
-        try {
+        try (Resources opened = new Resources()) {
+            DirectoryLock lock = opened.add(DirectoryLock.take(real));
             FileStateStore store = new FileStateStore(real, disk, retryTimeout, lock, node);
-            done = true;
+            opened.keep();
             return store;
-        } finally {
-            if (!done) lock.close();
         }
     }
 

@@ -20,6 +20,7 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.DurableFiles;
 import org.quorate.core.files.FileFormat;
+import org.quorate.core.system.Resources;
 
 /**
  * Small values in two files of fixed length. The files stay open and are overwritten alternately, so a write needs
@@ -91,8 +92,8 @@ final class StateSlots implements AutoCloseable {
                             + directory + " has a valid checksum; check the disk, then restore one of the files from a"
                             + " backup, or delete both while other nodes of the cluster run");
         newest = last == null ? new Content(0, new TreeMap<>()) : last;
-        boolean done = false;
-        try {
+        try (Resources opened = new Resources()) {
+            opened.add(this);
             for (int i = 0; i < FILES.size(); i++) {
                 Path place = directory.resolve(FILES.get(i));
                 if (found.get(i) == null && !isWhole(place)) {
@@ -109,9 +110,7 @@ final class StateSlots implements AutoCloseable {
                 file.force(
                         false); // a killed process may not have forced its last write, and the next write relies on it
             }
-            done = true;
-        } finally {
-            if (!done) close();
+            opened.keep();
         }
     }
 

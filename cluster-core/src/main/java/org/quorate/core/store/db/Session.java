@@ -16,6 +16,7 @@ import org.quorate.ClusterException.Code;
 import org.quorate.core.store.replica.DurableState;
 import org.quorate.core.store.replica.LogChange;
 import org.quorate.core.store.tree.Tree;
+import org.quorate.core.system.Resources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
@@ -72,16 +73,10 @@ final class Session implements AutoCloseable {
         properties.setProperty("jdbc.get_generated_keys", "false");
         SQLiteConfig config = new SQLiteConfig(properties);
         config.setBusyTimeout(LOCK_TIMEOUT_MILLIS);
-        try {
-            Connection connection = Sqlite.open(file, config);
-            boolean done = false;
-            try {
-                Opened opened = read(file, connection, known);
-                done = true;
-                return opened;
-            } finally {
-                if (!done) connection.close();
-            }
+        try (Resources opening = new Resources()) {
+            Opened opened = read(file, opening.add(Sqlite.open(file, config)), known);
+            opening.keep();
+            return opened;
         } catch (SQLException problem) {
             if (Sqlite.isDamage(problem)) throw new DamagedFileException(problem.toString());
             throw new IOException(problem.getMessage(), problem);

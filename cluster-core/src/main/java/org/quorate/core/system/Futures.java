@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.system;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -10,13 +10,13 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 
 /** Waits for futures of a node on threads that may block. Throws the original exception, not its wrapper. */
-final class Futures {
+public final class Futures {
     private Futures() {}
 
     /**
      * Waits for up to {@code timeout}, then throws {@link Code#TIMEOUT}; throws {@link Code#CLOSED} if interrupted.
      */
-    static <T> T await(CompletionStage<T> stage, Duration timeout) {
+    public static <T> T await(CompletionStage<T> stage, Duration timeout) {
         try {
             return stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
@@ -35,7 +35,7 @@ final class Futures {
     }
 
     /** Returns the original exception, without a wrapper of {@link java.util.concurrent}. */
-    static Throwable cause(Throwable failed) {
+    public static Throwable cause(Throwable failed) {
         boolean wrapped = failed instanceof CompletionException || failed instanceof ExecutionException;
         return wrapped && failed.getCause() != null ? failed.getCause() : failed;
     }

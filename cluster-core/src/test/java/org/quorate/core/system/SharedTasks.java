@@ -1,0 +1,8 @@
+package org.quorate.core.system;
+
+/** The threads for parts of a node that a test runs without the node. */
+public final class SharedTasks {
+    public static final Tasks ALL = Tasks.start("test");
+
+    private SharedTasks() {}
+}
