@@ -22,7 +22,8 @@ import org.quorate.core.join.auth.TokenFile;
 import org.quorate.core.join.probe.ClusterProbes;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
-import org.quorate.core.join.server.JoinServer;
+import org.quorate.core.join.server.JoinPort;
+import org.quorate.core.join.server.MemberService;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.reconfig.ChangeService;
@@ -104,7 +105,7 @@ final class MemberServices implements AutoCloseable {
             JoinMember member = new JoinMember(directory, host, admission, Optional.of(probes), password, tokens);
             if (formed.isPresent()) joinPort = formed.get().serve(member);
             else if (stored.directory().certificates().exist())
-                joinPort = open(member, environment.joinAddress(stored.entry()), stored);
+                joinPort = open(member, environment.joinAddress(stored.entry()), stored, tasks);
             changes.publishRenewedCertificate();
             done = true;
             return new MemberServices(changes, probes, password, tokens, joinPort, formed, environment, tasks);
@@ -114,10 +115,11 @@ final class MemberServices implements AutoCloseable {
     }
 
     /** Opens the join port. If another process uses the port, the node runs without it. */
-    private static @Nullable JoinServer open(JoinMember member, InetSocketAddress where, StoredNode stored) {
+    private static @Nullable JoinPort open(JoinMember member, InetSocketAddress where, StoredNode stored, Tasks tasks) {
         try {
-            return JoinServer.start(
-                    member, where, JoinLimits.USUAL, OwnThread.numbered(OwnThread.name(stored.self(), "join")));
+            MemberService service = new MemberService(member, JoinLimits.USUAL);
+            return JoinPort.bind("join", where)
+                    .open(service, tasks, OwnThread.numbered(OwnThread.name(stored.self(), "join")));
         } catch (ClusterException refused) {
             if (refused.code() != Code.PORT_BUSY) throw refused;
             LOG.warn("node {} does not accept joining nodes: {}", stored.self(), refused.getMessage());
@@ -167,7 +169,7 @@ final class MemberServices implements AutoCloseable {
 
     /** Returns the join port's counters. */
     Map<String, Long> counters() {
-        return joinPort instanceof JoinServer own
+        return joinPort instanceof JoinPort own
                 ? own.counters()
                 : formed.map(FormedMember::counters).orElse(Map.of());
     }

@@ -26,7 +26,7 @@ import org.quorate.core.formation.FormationRules;
 import org.quorate.core.formation.engine.ListedNode;
 import org.quorate.core.formation.engine.NodeState;
 import org.quorate.core.formation.engine.Outcome;
-import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.server.FormationService;
 import org.quorate.core.join.server.JoinMember;
 import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.system.Futures;
@@ -57,7 +57,7 @@ final class ReplicaNode implements FormedMember {
      */
     record Surroundings(
             int size,
-            FormationPort port,
+            FormationService port,
             BooleanSupplier isFormed,
             BooleanSupplier renew,
             Runnable awaitEnd,

@@ -20,15 +20,17 @@ import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Inquirer;
 import org.quorate.core.join.inquiry.Replica;
 import org.quorate.core.join.inquiry.Round;
-import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.server.FormationService;
+import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 
 /** A replica's side of all inquiries: its join port, its rounds, and what it shows in both. Thread-safe. */
 final class ReplicaPort implements Replica, AutoCloseable {
-    private final FormationPort.Bound bound;
+    private final JoinPort bound;
     private final ClusterSecret secret;
     private final Inquirer inquirer;
     /** The replicas that were met last, by key, the oldest first. */
@@ -37,14 +39,15 @@ final class ReplicaPort implements Replica, AutoCloseable {
     private volatile Predicate<String> roster = key -> false;
     private volatile Consumer<FormationInput> engine = input -> {};
     private volatile @Nullable Face face;
-    private volatile @Nullable FormationPort server;
+    private final FormationService service;
 
     private record Face(Presence presence, Identity identity) {}
 
     /** Takes over the port and the secret. */
-    ReplicaPort(Formation formation, FormationPort.Bound bound, ClusterSecret secret, LocalHost host) {
+    ReplicaPort(Formation formation, JoinPort bound, ClusterSecret secret, LocalHost host) {
         this.bound = bound;
         this.secret = secret;
+        this.service = new FormationService(secret, this, Inquirer.TIMEOUT);
         this.inquirer = new Inquirer(
                 formation.seeds(), secret, this, host, Inquirer.TIMEOUT, OwnThread.numbered("cluster-inquiry"));
     }
@@ -55,14 +58,18 @@ final class ReplicaPort implements Replica, AutoCloseable {
     }
 
     /** The port answers from the first call on. Called by one thread. */
-    void publish(Presence presence, Identity identity) {
+    void publish(Presence presence, Identity identity, Tasks tasks) {
+        boolean isFirst = face == null;
         face = new Face(presence, identity);
-        if (server == null)
-            server = bound.open(secret, this, Inquirer.TIMEOUT, OwnThread.numbered("cluster-formation-port"));
+        if (isFirst) bound.open(service, tasks, OwnThread.numbered("cluster-formation-port"));
     }
 
-    FormationPort server() {
-        return requireNonNull(server);
+    FormationService service() {
+        return service;
+    }
+
+    Map<String, Long> counters() {
+        return bound.counters();
     }
 
     ClusterSecret secret() {
@@ -123,6 +130,6 @@ final class ReplicaPort implements Replica, AutoCloseable {
 
     @Override
     public void close() {
-        Resources.closeQuietly(inquirer, server, bound, secret);
+        Resources.closeQuietly(inquirer, bound, secret);
     }
 }

@@ -34,7 +34,7 @@ import org.quorate.core.files.ReplicaMemory;
 import org.quorate.core.formation.OwnPlace;
 import org.quorate.core.formation.engine.ReplicaSettings;
 import org.quorate.core.join.auth.ClusterSecret;
-import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.lease.LeaseSettings;
 import org.quorate.core.runtime.RuntimeOptions;
@@ -59,7 +59,7 @@ final class ReplicaStart {
     private final Path dataDir;
     private final int iterations;
 
-    private record Taken(OwnPlace place, FormationPort.Bound port, InetSocketAddress link) {}
+    private record Taken(OwnPlace place, JoinPort port, InetSocketAddress link) {}
 
     /** A directory that {@code isTemporary} is deleted when the replica ends. The secret is hashed {@code iterations} times. */
     ReplicaStart(
@@ -254,9 +254,9 @@ final class ReplicaStart {
     private Taken take(List<OwnPlace> places) {
         @Nullable ClusterException busy = null;
         for (OwnPlace place : places) {
-            FormationPort.Bound port = null;
+            JoinPort port = null;
             try {
-                port = FormationPort.bind(place.bind());
+                port = JoinPort.bind("join", place.bind());
                 return new Taken(
                         place, port, free(place.linkBeside(port.address().getPort())));
             } catch (ClusterException refused) {

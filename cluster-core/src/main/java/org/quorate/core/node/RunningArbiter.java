@@ -16,35 +16,35 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.ArbiterDirectory;
 import org.quorate.core.files.DataDirectory;
-import org.quorate.core.files.DirectoryLock;
 import org.quorate.core.join.server.ArbiterClusters;
 import org.quorate.core.join.server.ArbiterTokens;
-import org.quorate.core.join.server.JoinServer;
+import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.pki.ArbiterAuthority;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 import org.quorate.internal.Services;
 import org.quorate.spi.ArbiterProvider;
 
 /** An arbiter in its data directory: the authority, the setup port, and the provider's server for votes. */
 final class RunningArbiter implements Arbiter {
-    private final DirectoryLock lock;
+    private final Resources resources;
     private final ArbiterAuthority authority;
     private final ArbiterTokens tokens;
     private final ArbiterProvider.Server votes;
-    private final JoinServer setup;
+    private final JoinPort setup;
     private final int port;
     private boolean isClosed;
 
     private RunningArbiter(
-            DirectoryLock lock,
+            Resources resources,
             ArbiterAuthority authority,
             ArbiterTokens tokens,
             ArbiterProvider.Server votes,
-            JoinServer setup) {
-        this.lock = lock;
+            JoinPort setup) {
+        this.resources = resources;
         this.authority = authority;
         this.tokens = tokens;
         this.votes = votes;
@@ -60,29 +60,24 @@ final class RunningArbiter implements Arbiter {
                         Code.PROVIDER_MISSING,
                         "Arbiter has no implementation on the class path or module path; add cluster-quorum"));
         DataDirectory directory = DataDirectory.at(path);
-        DirectoryLock lock = null;
-        ArbiterProvider.Server votes = null;
-        JoinServer setup = null;
-        Arbiter started = null;
-        try {
-            lock = directory.lock();
+        try (Resources opened = new Resources()) {
+            opened.add(directory.lock());
             ArbiterAuthority authority = ArbiterDirectory.authority(directory);
             var tls = new ArbiterProvider.Tls(authority.serverContext(), requiresTls, true);
-            votes = provider.start(forVotes, Optional.of(tls), ArbiterProvider.Limits.DEFAULT);
-            ArbiterProvider.Server running = votes;
+            ArbiterProvider.Server votes =
+                    opened.add(provider.start(forVotes, Optional.of(tls), ArbiterProvider.Limits.DEFAULT));
             var clusters = new ArbiterClusters(
                     directory.path(),
                     directory.disk(),
-                    name -> running.status().clusters().stream()
+                    name -> votes.status().clusters().stream()
                             .anyMatch(each -> each.name().equals(name)));
             ArbiterTokens tokens = new ArbiterTokens(authority, clusters, directory);
-            setup = JoinServer.start(tokens, forSetup, OwnThread.numbered("arbiter-setup"));
-            started = new RunningArbiter(lock, authority, tokens, votes, setup);
-            return started;
+            Tasks tasks = opened.add(Tasks.start("arbiter"));
+            JoinPort setup = opened.add(
+                    JoinPort.bind("setup", forSetup).open(tokens, tasks, OwnThread.numbered("arbiter-setup")));
+            return new RunningArbiter(opened.keep(), authority, tokens, votes, setup);
         } catch (IOException failed) {
             throw FileProblem.unusable(path, failed);
-        } finally {
-            if (started == null) Resources.closeQuietly(setup, votes, lock);
         }
     }
 
@@ -127,6 +122,6 @@ final class RunningArbiter implements Arbiter {
     @Override
     public synchronized void close() {
         isClosed = true;
-        Resources.closeQuietly(setup, votes, lock);
+        resources.close();
     }
 }

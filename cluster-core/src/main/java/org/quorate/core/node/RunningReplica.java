@@ -182,7 +182,7 @@ final class RunningReplica implements FormationEffect.Host {
 
     @Override
     public void publish(Presence presence) {
-        port.publish(presence, files.identity());
+        port.publish(presence, files.identity(), tasks);
     }
 
     @Override
@@ -334,7 +334,7 @@ final class RunningReplica implements FormationEffect.Host {
                     builder.apply(own),
                     new ReplicaNode.Surroundings(
                             settings.size(),
-                            port.server(),
+                            port.service(),
                             files::isFormed,
                             this::renew,
                             this::awaitEnd,
@@ -371,7 +371,7 @@ final class RunningReplica implements FormationEffect.Host {
     }
 
     private Map<String, Long> counters() {
-        Map<String, Long> all = new TreeMap<>(port.server().counters());
+        Map<String, Long> all = new TreeMap<>(port.counters());
         all.put("formation.clusters", (long) clusters);
         return all;
     }

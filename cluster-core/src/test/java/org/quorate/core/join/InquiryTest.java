@@ -25,8 +25,8 @@ import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Answer.Why;
 import org.quorate.core.join.server.ConnectionLimit;
-import org.quorate.core.join.server.FormationPort;
 import org.quorate.core.join.server.JoinCounter;
+import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinRefusal;
@@ -319,10 +319,10 @@ class InquiryTest extends InquiryFixture {
 
     @Test
     void aBusyPortIsRefusedAndAClosedOneIsFree() {
-        assertThatThrownBy(() -> FormationPort.bind(apple.address()))
+        assertThatThrownBy(() -> JoinPort.bind("join", apple.address()))
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.code()).isEqualTo(ClusterException.Code.PORT_BUSY));
         apple.port.close();
-        FormationPort.bind(apple.address()).close();
+        JoinPort.bind("join", apple.address()).close();
     }
 }

@@ -52,7 +52,8 @@ import org.quorate.core.join.client.JoinOptions;
 import org.quorate.core.join.server.ConnectionLimit;
 import org.quorate.core.join.server.JoinCounter;
 import org.quorate.core.join.server.JoinMember;
-import org.quorate.core.join.server.JoinServer;
+import org.quorate.core.join.server.JoinPort;
+import org.quorate.core.join.server.MemberService;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessage.Purpose;
@@ -61,6 +62,7 @@ import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.SharedTasks;
 
 /** Whoever attacks a join port gets one clear refusal, and neither side is harmed. */
 @Tag("slow")
@@ -423,14 +425,14 @@ class JoinAttackTest extends JoinFixture {
                 Optional.empty(),
                 world.password,
                 world.tokens);
-        world.server = JoinServer.start(
-                member,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                JoinWorld.LIMITS,
-                task -> { // not in Thread.start, which the pools of newer JDKs do not call
-                    if (scarce.get()) throw new OutOfMemoryError("unable to create native thread");
-                    return OwnThread.newThread("join-test", task);
-                });
+        world.server = JoinPort.bind("join", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .open(
+                        new MemberService(member, JoinWorld.LIMITS),
+                        SharedTasks.ALL,
+                        task -> { // not in Thread.start, which the pools of newer JDKs do not call
+                            if (scarce.get()) throw new OutOfMemoryError("unable to create native thread");
+                            return OwnThread.newThread("join-test", task);
+                        });
         scarce.set(true);
         for (int i = 0; i < 3; i++)
             try (Socket unlucky = connect()) {

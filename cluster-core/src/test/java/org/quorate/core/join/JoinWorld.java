@@ -37,9 +37,11 @@ import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.JoinCounter;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
-import org.quorate.core.join.server.JoinServer;
+import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.server.MemberProbes;
+import org.quorate.core.join.server.MemberService;
 import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.system.SharedTasks;
 
 /** A cluster of the node apple, with its join port on loopback, and machines that join it. */
 final class JoinWorld implements AutoCloseable {
@@ -66,7 +68,7 @@ final class JoinWorld implements AutoCloseable {
     Clock clock = Clock.systemUTC();
     Optional<LinkProbe> probe = Optional.empty();
     Optional<MemberProbes> probes = Optional.empty();
-    JoinServer server;
+    JoinPort server;
     /** The member's tokens, of which there may be one object only. */
     TokenFile tokens;
 
@@ -108,7 +110,7 @@ final class JoinWorld implements AutoCloseable {
         };
     }
 
-    JoinServer start(Disk disk, Admission admission, JoinLimits limits, int port) {
+    JoinPort start(Disk disk, Admission admission, JoinLimits limits, int port) {
         tokens = hasRealCost
                 ? new TokenFile(DataDirectory.at(directory, disk, clock))
                 : new TokenFile(DataDirectory.at(directory, disk, clock), ITERATIONS);
@@ -117,8 +119,8 @@ final class JoinWorld implements AutoCloseable {
                 : new PasswordFile(DataDirectory.at(directory, disk, Clock.systemUTC()), ITERATIONS);
         JoinMember member =
                 new JoinMember(DataDirectory.at(directory, disk, clock), APPLE, admission, probes, password, tokens);
-        return JoinServer.start(
-                member, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), limits, threads());
+        return JoinPort.bind("join", new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                .open(new MemberService(member, limits), SharedTasks.ALL, threads());
     }
 
     /** On the same port. */

@@ -39,7 +39,7 @@ class SecretJoinTest extends InquiryFixture {
         world = closing(new JoinWorld(top));
         apple = closing(new TestReplica(
                 "apple", DataDirectory.at(world.directory).certificates().identity()));
-        apple.port.serve(new JoinMember(
+        apple.service.serve(new JoinMember(
                 DataDirectory.at(world.directory, world.clock),
                 JoinWorld.APPLE,
                 world.cluster,
@@ -125,7 +125,7 @@ class SecretJoinTest extends InquiryFixture {
 
     @Test
     void aPortWithoutARunningNodeOnlyAnswersInquiries() {
-        apple.port.stopServing();
+        apple.service.stopServing();
         assertRefused(() -> client.join(options, secret), Why.TRY_LATER, "not a running member");
         assertFinds(replica("plum"), apple);
     }

@@ -18,12 +18,14 @@ import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Inquirer;
 import org.quorate.core.join.inquiry.Replica;
-import org.quorate.core.join.server.FormationPort;
+import org.quorate.core.join.server.FormationService;
 import org.quorate.core.join.server.JoinCounter;
+import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.wire.Presence;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.system.SharedTasks;
 
 /** A replica with a real join port on loopback, whose state the test sets. */
 public final class TestReplica implements Replica, AutoCloseable {
@@ -34,7 +36,8 @@ public final class TestReplica implements Replica, AutoCloseable {
 
     static final LocalHost HOST = SimpleHost.of("here", "127.0.0.1");
 
-    public final FormationPort port;
+    public final JoinPort port;
+    public final FormationService service;
     public volatile String cluster = "";
     public volatile boolean isWritable;
     final ClusterSecret secret;
@@ -53,9 +56,10 @@ public final class TestReplica implements Replica, AutoCloseable {
         this.name = name;
         this.identity = identity;
         this.secret = secret;
-        FormationPort.Bound bound = FormationPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        JoinPort bound = JoinPort.bind("join", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         this.address = bound.address();
-        this.port = bound.open(secret, this, login, JoinWorld.threads());
+        this.service = new FormationService(secret, this, login);
+        this.port = bound.open(service, SharedTasks.ALL, JoinWorld.threads());
     }
 
     static ClusterSecret secret(String first, String second) {

@@ -42,9 +42,11 @@ import org.quorate.core.join.client.RenewClient;
 import org.quorate.core.join.server.Admission;
 import org.quorate.core.join.server.JoinLimits;
 import org.quorate.core.join.server.JoinMember;
-import org.quorate.core.join.server.JoinServer;
+import org.quorate.core.join.server.JoinPort;
+import org.quorate.core.join.server.MemberService;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.system.SharedTasks;
 import org.quorate.core.system.SystemHost;
 
 /** What a node puts into its folder when the others have changed something while it was away. */
@@ -114,7 +116,7 @@ class ConfigCatchUpTest {
         Files.delete(apple.resolve("ring.key"));
         Files.write(apple.resolve("ring.key"), key);
         Files.setPosixFilePermissions(apple.resolve("ring.key"), PosixFilePermissions.fromString("r--------"));
-        try (JoinServer server = serve(new Stored(apple))) {
+        try (JoinPort server = serve(new Stored(apple))) {
             ConfigCatchUp renewal = new ConfigCatchUp(
                     DataDirectory.at(pear), new SystemHost(), server.address().getPort());
             assertThat(renewal.renew()).isTrue();
@@ -172,7 +174,7 @@ class ConfigCatchUpTest {
         TestReplica replica =
                 new TestReplica(name, DataDirectory.at(folder).certificates().identity());
         replica.cluster = Fingerprint.of(DataDirectory.at(pear).certificates().authority());
-        replica.port.serve(member(new Stored(folder)));
+        replica.service.serve(member(new Stored(folder)));
         return replica;
     }
 
@@ -249,9 +251,9 @@ class ConfigCatchUpTest {
                 new TokenFile(DataDirectory.at(folder, disk, Clock.systemUTC())));
     }
 
-    private static JoinServer serve(Stored cluster) throws IOException {
-        return JoinServer.start(
-                member(cluster), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), JoinLimits.USUAL, task -> {
+    private static JoinPort serve(Stored cluster) throws IOException {
+        return JoinPort.bind("join", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .open(new MemberService(member(cluster), JoinLimits.USUAL), SharedTasks.ALL, task -> {
                     Thread thread = new Thread(task, "member");
                     thread.setDaemon(true);
                     return thread;

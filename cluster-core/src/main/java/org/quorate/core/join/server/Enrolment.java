@@ -92,8 +92,9 @@ final class Enrolment {
     record Result(X509Certificate certificate, CertificateAuthority signer, Admission.Outcome outcome) {}
 
     /** Makes the members answer probes until it is closed. */
-    record Probing(Optional<ProbePlan> plan, MemberProbes.Window window) implements AutoCloseable {
-        static final Probing NONE = new Probing(Optional.empty(), () -> {});
+    record Probing(Optional<ProbePlan> plan, MemberProbes.Window window, List<Problem> warnings)
+            implements AutoCloseable {
+        static final Probing NONE = new Probing(Optional.empty(), () -> {}, List.of());
 
         @Override
         public void close() {
@@ -157,57 +158,78 @@ final class Enrolment {
                         absent.contains(node.id().value()) && !node.name().equals(request.name()))
                 .map(NodeConfig::name)
                 .toList();
+        return notProbed(names, "not reachable");
+    }
+
+    private static List<Problem> notProbed(List<String> names, String why) {
         if (names.isEmpty()) return List.of();
         return List.of(Problem.warning(
                 Problem.Code.NOT_PROBED,
-                "the links to " + String.join(", ", names)
-                        + " were not tested, because these nodes are not reachable; test them later"));
+                "the links to " + String.join(", ", names) + " were not tested, because these nodes are " + why
+                        + "; test them later"));
     }
 
     /** Makes the members answer probes, if possible. Leaves out those that are starting and answer none yet. */
-    Probing probe() {
+    Probing probe(Duration limit) {
         if (member.probes().isEmpty()) return Probing.NONE;
         ClusterConfig config = member.admission().config().settings();
         byte[] random = new byte[ProbePlan.KEY_BYTES];
         member.directory().random().nextBytes(random);
-        if (Placeholder.isUsedBy(config)) return probeRealAddresses(config, Secret.of(random));
-        TreeMap<Integer, Integer> ports = new TreeMap<>();
-        config.links().forEach((number, link) -> ports.put(number, link.port()));
-        List<ProbePlan.Member> members = new ArrayList<>();
         Set<Integer> absent = member.admission().absent();
-        for (NodeConfig node : config.nodes())
-            if (!node.name().equals(request.name())
-                    && !absent.contains(node.id().value()))
-                members.add(new ProbePlan.Member(node.name(), node.id().value(), node.addresses()));
-        ProbePlan plan = new ProbePlan(Secret.of(random), ports, members);
-        SortedMap<Integer, String> own = request.links();
-        if (own.isEmpty() && ports.size() == 1 && !request.address().isEmpty())
-            own = new TreeMap<>(Map.of(ports.firstKey(), request.address()));
-        Duration limit = context.limits().sessionTimeout();
-        MemberProbes.Window window = member.probes().get().open(plan, own, limit);
-        members.removeIf(each -> !window.includes(each.nodeId()));
-        return new Probing(Optional.of(new ProbePlan(plan.key(), ports, members)), window);
+        List<NodeConfig> others = config.nodes().stream()
+                .filter(node -> !node.name().equals(request.name())
+                        && !absent.contains(node.id().value()))
+                .toList();
+        Secret secret = Secret.of(random);
+        boolean hasPlaceholders = Placeholder.isUsedBy(config);
+        ProbePlan plan = hasPlaceholders ? planForRealAddresses(config, others, secret) : plan(config, others, secret);
+        SortedMap<Integer, String> own =
+                hasPlaceholders ? onLink0(applicant.probed().orElseThrow()) : ownLinks(plan);
+        MemberProbes.Window window = member.probes()
+                .get()
+                .open(hasPlaceholders ? new ProbePlan(secret, plan.ports(), List.of()) : plan, own, limit);
+        List<ProbePlan.Member> answering = plan.members().stream()
+                .filter(each -> window.includes(each.nodeId()))
+                .toList();
+        List<String> starting = plan.members().stream()
+                .filter(each -> !answering.contains(each))
+                .map(ProbePlan.Member::name)
+                .toList();
+        return new Probing(
+                Optional.of(new ProbePlan(secret, plan.ports(), answering)),
+                window,
+                notProbed(starting, "still starting"));
     }
 
-    /** Each node has a port of its own. Also leaves out members whose address is not known. */
-    private Probing probeRealAddresses(ClusterConfig config, Secret key) {
-        MemberProbes probes = member.probes().orElseThrow();
-        InetSocketAddress own = applicant.probed().orElseThrow();
-        SortedMap<Integer, Integer> ports = new TreeMap<>(Map.of(0, own.getPort()));
-        Map<Integer, InetSocketAddress> known = probes.addresses(config);
-        Set<Integer> absent = member.admission().absent();
-        MemberProbes.Window window = probes.open(
-                new ProbePlan(key, ports, List.of()),
-                onLink0(own),
-                context.limits().sessionTimeout());
+    private static ProbePlan plan(ClusterConfig config, List<NodeConfig> others, Secret secret) {
+        TreeMap<Integer, Integer> ports = new TreeMap<>();
+        config.links().forEach((number, link) -> ports.put(number, link.port()));
+        return new ProbePlan(
+                secret,
+                ports,
+                others.stream()
+                        .map(node -> new ProbePlan.Member(node.name(), node.id().value(), node.addresses()))
+                        .toList());
+    }
+
+    private SortedMap<Integer, String> ownLinks(ProbePlan plan) {
+        boolean isImplied = request.links().isEmpty()
+                && plan.ports().size() == 1
+                && !request.address().isEmpty();
+        return isImplied ? new TreeMap<>(Map.of(plan.ports().firstKey(), request.address())) : request.links();
+    }
+
+    /** Each node has a port of its own. Leaves out members whose address is not known. */
+    private ProbePlan planForRealAddresses(ClusterConfig config, List<NodeConfig> others, Secret secret) {
+        Map<Integer, InetSocketAddress> known = member.probes().orElseThrow().addresses(config);
         List<ProbePlan.Member> members = new ArrayList<>();
-        for (NodeConfig node : config.nodes()) {
-            int id = node.id().value();
-            InetSocketAddress address = known.get(id);
-            if (address != null && !node.name().equals(request.name()) && !absent.contains(id) && window.includes(id))
-                members.add(new ProbePlan.Member(node.name(), id, onLink0(address), address.getPort()));
+        for (NodeConfig node : others) {
+            InetSocketAddress address = known.get(node.id().value());
+            if (address != null)
+                members.add(new ProbePlan.Member(node.name(), node.id().value(), onLink0(address), address.getPort()));
         }
-        return new Probing(Optional.of(new ProbePlan(key, ports, members)), window);
+        return new ProbePlan(
+                secret, new TreeMap<>(Map.of(0, applicant.probed().orElseThrow().getPort())), members);
     }
 
     private static SortedMap<Integer, String> onLink0(InetSocketAddress address) {

@@ -29,8 +29,7 @@ final class JoinContext {
     private static final Logger LOG = LoggerFactory.getLogger(JoinContext.class);
 
     private final JoinMember member;
-    private final JoinLimits limits;
-    private final JoinCounters counters;
+
     private final NodeCertificates files;
     private final String cluster;
     private final String node;
@@ -40,11 +39,10 @@ final class JoinContext {
     private final LoginThrottle throttle = new LoginThrottle();
 
     /** Throws a {@link ClusterException} if the directory contains no complete node with a certificate. */
-    JoinContext(JoinMember member, JoinLimits limits, JoinCounters counters, boolean isFormation) {
+    JoinContext(JoinMember member, boolean isFormation) {
         this.isFormation = isFormation;
         this.member = member;
-        this.limits = limits;
-        this.counters = counters;
+
         this.files = member.directory().certificates();
         CorosyncConf conf = member.directory().readWhole();
         if (!files.exist())
@@ -67,13 +65,9 @@ final class JoinContext {
         return member;
     }
 
-    /** Returns whether this is the port of a replica, where joining nodes have proved the secret. */
+    /** Returns whether this is the port of formation, where joining nodes have proved the secret. */
     boolean isFormation() {
         return isFormation;
-    }
-
-    JoinLimits limits() {
-        return limits;
     }
 
     String cluster() {
@@ -94,10 +88,6 @@ final class JoinContext {
 
     ScramAuthenticator authenticator() {
         return authenticator;
-    }
-
-    void count(JoinCounter counter) {
-        counters.add(counter);
     }
 
     /** Returns the authority that signs certificates; empty if this member cannot sign. */

@@ -1,6 +1,6 @@
 package org.quorate.core.join.server;
 
-/** The counters of a {@link JoinServer}. */
+/** The counters of a {@link JoinPort}. */
 public enum JoinCounter {
     /** Accepted connections. */
     ACCEPTED("join.accepted"),

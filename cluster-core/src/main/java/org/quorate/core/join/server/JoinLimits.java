@@ -3,7 +3,7 @@ package org.quorate.core.join.server;
 import java.time.Duration;
 
 /**
- * The limits of a {@link JoinServer}.
+ * The limits of a {@link JoinPort}.
  *
  * @param sessions concurrent sessions
  * @param waiting connections that wait for a session to end

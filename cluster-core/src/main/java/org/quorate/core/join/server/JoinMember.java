@@ -7,7 +7,7 @@ import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.join.auth.TokenFile;
 
 /**
- * The resources of a {@link JoinServer}.
+ * The resources of a {@link JoinPort}.
  *
  * @param directory the data directory of the member
  * @param host the host of the member

@@ -1,33 +1,26 @@
 package org.quorate.core.join.server;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.core.config.NodeAddition;
 import org.quorate.core.config.Problem;
 import org.quorate.core.files.StoredConfig;
-import org.quorate.core.join.auth.ClusterSecret;
-import org.quorate.core.join.auth.ScramAuthenticator;
-import org.quorate.core.join.auth.ScramServer;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.join.wire.JoinMessage;
-import org.quorate.core.join.wire.JoinMessage.Purpose;
 import org.quorate.core.join.wire.JoinMessage.Refused;
 import org.quorate.core.join.wire.JoinRefusal;
 import org.quorate.core.join.wire.ProbeReport;
 import org.quorate.core.join.wire.Secret;
 import org.quorate.core.pki.CertificateRequest;
 import org.quorate.core.pki.Fingerprint;
-import org.quorate.core.pki.Identity;
 import org.quorate.core.pki.Pem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The member's side of one connection to the join port. Used by one thread. */
+/** What a running member does for one peer, on its own port or that of formation. Used by one thread. */
 final class JoinSession {
     private static final Logger LOG = LoggerFactory.getLogger(JoinSession.class);
     private static final String CREDENTIAL_REFUSED =
@@ -35,71 +28,36 @@ final class JoinSession {
 
     private final JoinContext context;
     private final Session session;
-    private final Socket peer;
-    private final String source;
-    private final SessionTimeout timeout;
-    private final Identity identity;
+    private final JoinConnection connection;
 
     JoinSession(JoinContext context, Session session) {
         this.context = context;
         this.session = session;
-        this.peer = session.peer();
-        this.source = session.source();
-        this.timeout = session.timeout();
-        this.identity = context.identity();
+        this.connection = session.connection();
     }
 
-    void run() {
-        session.run(
-                () -> JoinConnection.accept(
-                        peer,
-                        identity,
-                        context::couldBeMember,
-                        context.member().directory().random()),
-                this::converse);
-    }
-
-    private void converse(JoinConnection connection) throws IOException, Rejection {
-        JoinMessage.Hello hello = Session.hello(connection, context.cluster());
-        if (hello.purpose() == Purpose.INQUIRE) throw noFormation();
-        welcome(connection);
-        if (hello.purpose() == Purpose.MEMBER) answerMember(connection);
-        else enrol(connection, authenticate(connection));
-    }
-
-    private Rejection noFormation() {
-        return new Rejection(
-                JoinCounter.REFUSED_CREDENTIAL,
-                JoinRefusal.OTHER,
-                "the cluster " + context.cluster()
-                        + " was not started by formation and has no secret; join it with a token or password");
-    }
-
-    void welcome(JoinConnection connection) throws IOException {
-        connection.send(new JoinMessage.Welcome(
-                JoinMessage.FORMAT,
-                NodeAddition.API_VERSION,
-                "", // unauthenticated peers need not know the software version
+    void welcome() throws IOException {
+        session.welcome(
                 context.cluster(),
                 Fingerprint.of(context.authority()),
                 context.node(),
-                context.member().directory().clock().millis()));
+                context.member().directory().clock());
     }
 
-    void answerMember(JoinConnection connection) throws IOException, Rejection {
+    /** Sends the configuration and the key to a member. */
+    void renew() throws IOException, Rejection {
         JoinMessage question = connection.receive();
         Optional<X509Certificate> shown = connection.peer();
-        // The port of a replica accepts any certificate in the handshake.
+        // The port of formation accepts any certificate in the handshake.
         if (shown.isEmpty() || (context.isFormation() && !context.couldBeMember(shown.get()))) throw unknown();
         session.setAuthenticated();
-        timeout.set(context.limits().sessionTimeout());
         if (!(question instanceof JoinMessage.Renew)) throw Rejection.outOfOrder();
         StoredConfig.WithKey current = context.member().admission().configWithKey();
         try (Secret key = Secret.of(current.key())) {
             StoredConfig config = current.config();
             if (!JoinContext.isMember(config, shown.get()))
                 throw context.isRemoved(shown.get()) ? removed() : unknown();
-            timeout.setKnown();
+            session.timeout.setKnown();
             String conf = config.text();
             String roster = config.rosterText();
             connection.send(new JoinMessage.Current(
@@ -108,7 +66,7 @@ final class JoinSession {
                     Members.of(config, context.node()),
                     conf.length() + roster.length() > JoinMessage.Current.MAX_TEXT_CHARS ? "" : roster));
         }
-        context.count(JoinCounter.RENEWED);
+        session.count(JoinCounter.RENEWED);
     }
 
     private static Rejection removed() {
@@ -127,33 +85,33 @@ final class JoinSession {
     }
 
     /** Checks and admits a node that has authenticated, with {@code token} or otherwise. */
-    void enrol(JoinConnection connection, Optional<String> token) throws IOException, Rejection {
+    void enrol(Optional<String> token) throws IOException, Rejection {
         session.setAuthenticated();
         connection.setAuthenticated();
-        timeout.set(context.limits().sessionTimeout());
-        connection.setReadTimeout(context.limits().sessionTimeout());
+        connection.setReadTimeout(session.limit);
         var request = connection.receive(JoinMessage.Check.class).request();
         PublicKey key = CertificateRequest.key(request.certificateRequest())
                 .orElseThrow(() -> new Rejection(
                         JoinCounter.DROPPED_MALFORMED,
                         JoinRefusal.MALFORMED,
                         "the certificate request is damaged or not signed with its own key"));
-        Enrolment enrolment = new Enrolment(context, request, key, token, peer.getInetAddress());
+        Enrolment enrolment = new Enrolment(context, request, key, token, session.peer.getInetAddress());
         if (!enrolment.isCredentialValid()) throw badCredential();
-        context.attemptSucceeded(source, token.isEmpty());
-        timeout.setKnown();
+        context.attemptSucceeded(session.source, token.isEmpty());
+        session.timeout.setKnown();
         List<Problem> problems = enrolment.check();
         boolean blocked = problems.stream().anyMatch(Problem::isError);
-        try (Enrolment.Probing probing = blocked ? Enrolment.Probing.NONE : enrolment.probe()) {
+        try (Enrolment.Probing probing = blocked ? Enrolment.Probing.NONE : enrolment.probe(session.limit)) {
+            problems.addAll(probing.warnings());
             connection.send(new JoinMessage.Checked(problems, probing.plan()));
             if (blocked) {
-                context.count(JoinCounter.REFUSED_CHECKS);
+                session.count(JoinCounter.REFUSED_CHECKS);
                 return;
             }
             JoinMessage.Commit commit = connection.receive(JoinMessage.Commit.class);
             if (!commit.unusable().isEmpty() && !request.node().force()) throw unusable(commit.unusable());
         }
-        admit(connection, enrolment);
+        admit(enrolment);
     }
 
     private static Rejection unusable(List<ProbeReport> reports) {
@@ -164,29 +122,11 @@ final class JoinSession {
                 JoinCounter.REFUSED_CHECKS, new Refused(JoinRefusal.CHECKS, "some links are unusable", 0, problems));
     }
 
-    /** Returns the number of the token that authenticated the joining node; empty for the password. */
-    private Optional<String> authenticate(JoinConnection connection) throws IOException, Rejection {
-        JoinMessage.Start start = connection.receive(JoinMessage.Start.class);
-        if (!ScramAuthenticator.isWellFormed(start)) throw Rejection.outOfOrder();
-        if (ClusterSecret.isAnnouncedBy(start)) throw noFormation();
-        Optional<String> token = ScramAuthenticator.token(start);
-        long wait = context.beginAttempt(source, token.isEmpty());
-        if (wait > 0) throw Rejection.tooEarly(wait);
-        byte[] binding = Fingerprint.bytes(identity.certificate());
-        context.deleteCredentialsOfRemoved();
-        ScramServer proof = context.authenticator().challenge(start, binding);
-        connection.send(proof.challenge());
-        Optional<JoinMessage.Accepted> accepted = proof.check(connection.receive(JoinMessage.Proof.class));
-        if (accepted.isEmpty()) throw badCredential();
-        connection.send(accepted.get());
-        return token;
-    }
-
-    private static Rejection badCredential() {
+    static Rejection badCredential() {
         return new Rejection(JoinCounter.REFUSED_CREDENTIAL, JoinRefusal.CREDENTIAL, CREDENTIAL_REFUSED);
     }
 
-    private void admit(JoinConnection connection, Enrolment enrolment) throws IOException, Rejection {
+    private void admit(Enrolment enrolment) throws IOException, Rejection {
         if (!enrolment.useCredential()) throw badCredential();
         Enrolment.Result result = enrolment.admit();
         if (result.outcome() instanceof Admission.Outcome.Refused refused)
@@ -194,7 +134,7 @@ final class JoinSession {
                     JoinCounter.REFUSED_CHECKS,
                     new Refused(JoinRefusal.CHECKS, "the cluster refused the node", 0, refused.problems()));
         Admission.Outcome.Admitted admitted = (Admission.Outcome.Admitted) result.outcome();
-        context.count(JoinCounter.ADMITTED);
+        session.count(JoinCounter.ADMITTED);
         StoredConfig.WithKey current = context.member().admission().configWithKey();
         byte[] authorityKey = Pem.of(result.signer().key());
         try (Secret key = Secret.of(current.key());
@@ -214,10 +154,10 @@ final class JoinSession {
         String fingerprint = Fingerprint.of(result.certificate());
         if (connection.receive(JoinMessage.Finished.class).joined()) {
             enrolment.deleteToken();
-            context.count(JoinCounter.CONFIRMED);
+            session.count(JoinCounter.CONFIRMED);
             LOG.info("a node has joined; its certificate is {}", fingerprint);
         } else {
-            context.count(JoinCounter.FAILED);
+            session.count(JoinCounter.FAILED);
             LOG.warn("a node could not complete its join and is removed again; its certificate is {}", fingerprint);
             context.member().admission().withdraw(fingerprint);
         }

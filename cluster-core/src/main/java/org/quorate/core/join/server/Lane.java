@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 
 /** Serves accepted connections on its own threads, within its own {@link JoinLimits}. Thread-safe. */
 final class Lane {
@@ -18,18 +18,12 @@ final class Lane {
 
     private final JoinLimits limits;
     private final JoinCounters counters;
-    private final ScheduledExecutorService timeouts;
+    private final Tasks timeouts;
     private final ConnectionLimit sources;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final ThreadPoolExecutor sessions;
 
-    /** Serves one connection, on a thread that may block. */
-    interface Handler {
-        void serve(Socket peer, String source, SessionTimeout timeout);
-    }
-
-    /** @param timeouts only closes sockets, so it is never late */
-    Lane(JoinLimits limits, JoinCounters counters, ScheduledExecutorService timeouts, ThreadFactory threads) {
+    Lane(JoinLimits limits, JoinCounters counters, Tasks timeouts, ThreadFactory threads) {
         this.limits = limits;
         this.counters = counters;
         this.timeouts = timeouts;
@@ -45,7 +39,7 @@ final class Lane {
     }
 
     /** Serves or closes a connection that was accepted {@code ago}. Does not block. */
-    void take(Socket peer, Duration ago, Handler handler) {
+    void take(Socket peer, byte[] first, Duration ago, JoinService service) {
         String source = ConnectionLimit.source(peer.getInetAddress());
         if (!sources.begin(source, System.nanoTime())) {
             counters.add(JoinCounter.REFUSED_BUSY);
@@ -57,7 +51,7 @@ final class Lane {
             refused.add(() -> end(peer, source, timeout)); // also if no thread can be created
             open.add(peer);
             timeout.set(limits.loginTimeout().minus(ago));
-            sessions.execute(() -> run(handler, peer, source, timeout));
+            sessions.execute(() -> run(service, peer, first, source, timeout));
             refused.keep();
             counters.add(JoinCounter.ACCEPTED);
         } catch (RejectedExecutionException full) {
@@ -65,9 +59,10 @@ final class Lane {
         }
     }
 
-    private void run(Handler handler, Socket peer, String source, SessionTimeout timeout) {
+    private void run(JoinService service, Socket peer, byte[] first, String source, SessionTimeout timeout) {
         try {
-            handler.serve(peer, source, timeout);
+            service.serve(
+                    new Session(peer, first, source, timeout, service.identity(), limits.sessionTimeout(), counters));
         } finally {
             end(peer, source, timeout);
         }

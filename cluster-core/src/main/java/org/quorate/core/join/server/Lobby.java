@@ -18,7 +18,7 @@ import org.quorate.core.system.Resources;
  * a new connection displaces an old one, so connections that send nothing keep nobody out. Used by one thread, except
  * for {@link #wakeUp}.
  */
-final class Lobby {
+final class Lobby implements AutoCloseable {
     static final int MAX_WAITING = 256;
 
     private static final int MAX_BYTES = 4096;
@@ -119,7 +119,8 @@ final class Lobby {
     }
 
     /** Closes the port and the connections that wait. */
-    void close() {
+    @Override
+    public void close() {
         Resources.closeQuietly(selector);
         Resources.closeQuietly(port);
         waiting.forEach(guest -> Resources.closeQuietly(guest.channel()));

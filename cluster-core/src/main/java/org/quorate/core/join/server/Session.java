@@ -1,14 +1,24 @@
 package org.quorate.core.join.server;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterException;
 import org.quorate.core.config.NodeAddition;
+import org.quorate.core.join.auth.ScramAuthenticator;
+import org.quorate.core.join.auth.ScramServer;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.join.wire.JoinConnection.InvalidMessage;
 import org.quorate.core.join.wire.JoinMessage;
 import org.quorate.core.join.wire.JoinMessage.Refused;
 import org.quorate.core.join.wire.JoinRefusal;
+import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.pki.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,17 +27,41 @@ final class Session {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final String INTERNAL_ERROR = "internal error of the member; see its log";
 
-    private final Socket peer;
-    private final String source;
-    private final SessionTimeout timeout;
+    final Socket peer;
+
+    /** The bytes that were read from the socket before the handshake. */
+    final byte[] first;
+
+    final String source;
+    final SessionTimeout timeout;
+
+    /** The certificate that the port shows on this connection. */
+    final Identity identity;
+
+    /** How long the conversation with an authenticated peer may take. */
+    final Duration limit;
+
     private final JoinCounters counters;
+    private @Nullable JoinConnection established;
+    private JoinMessage.@Nullable Hello hello;
+
     /** Whether the peer is authenticated. Other peers get no details of errors. */
     private boolean authenticated;
 
-    Session(Socket peer, String source, SessionTimeout timeout, JoinCounters counters) {
+    Session(
+            Socket peer,
+            byte[] first,
+            String source,
+            SessionTimeout timeout,
+            Identity identity,
+            Duration limit,
+            JoinCounters counters) {
         this.peer = peer;
+        this.first = first;
         this.source = source;
         this.timeout = timeout;
+        this.identity = identity;
+        this.limit = limit;
         this.counters = counters;
     }
 
@@ -38,35 +72,71 @@ final class Session {
 
     /** Exchanges the messages. */
     interface Conversation {
-        void run(JoinConnection connection) throws IOException, Rejection;
+        void run() throws IOException, Rejection;
     }
 
-    Socket peer() {
-        return peer;
+    /** Returns the answer to a proof; empty if it is wrong. */
+    interface Verdict {
+        Optional<JoinMessage.Accepted> on(JoinMessage.Proof proof) throws Rejection;
     }
 
-    String source() {
-        return source;
+    JoinConnection connection() {
+        return requireNonNull(established);
     }
 
-    SessionTimeout timeout() {
-        return timeout;
+    /** Returns the first message. The first call waits for it. */
+    JoinMessage.Hello hello() throws IOException {
+        if (hello == null) hello = connection().receive(JoinMessage.Hello.class);
+        return hello;
     }
 
+    /** Names no software version: unauthenticated peers need not know it. */
+    void welcome(String cluster, String authority, String node, Clock clock) throws IOException {
+        connection()
+                .send(new JoinMessage.Welcome(
+                        JoinMessage.FORMAT, NodeAddition.API_VERSION, "", cluster, authority, node, clock.millis()));
+    }
+
+    /** Returns what ties a proof to this connection. */
+    byte[] binding() {
+        return Fingerprint.bytes(identity.certificate());
+    }
+
+    /** Returns whether the peer answers the challenge correctly, and tells it if so. */
+    boolean prove(JoinMessage.Challenge challenge, Verdict verdict) throws IOException, Rejection {
+        connection().send(challenge);
+        Optional<JoinMessage.Accepted> accepted = verdict.on(connection().receive(JoinMessage.Proof.class));
+        if (accepted.isPresent()) connection().send(accepted.get());
+        return accepted.isPresent();
+    }
+
+    /** Returns whether the peer knows the password or token that {@code start} names. */
+    boolean prove(ScramAuthenticator credentials, JoinMessage.Start start) throws IOException, Rejection {
+        ScramServer scram = credentials.challenge(start, binding());
+        return prove(scram.challenge(), scram::check);
+    }
+
+    /** The peer gets the details of errors, and the time of a whole session. */
     void setAuthenticated() {
         authenticated = true;
+        timeout.set(limit);
     }
 
-    void run(Handshake handshake, Conversation conversation) {
+    void count(JoinCounter counter) {
+        counters.add(counter);
+    }
+
+    void run(Handshake handshake, JoinCounter ifItFails, Conversation conversation) {
         JoinConnection connection;
         try {
             connection = handshake.run();
         } catch (IOException refused) {
-            counters.add(timeout.hasExpired() ? JoinCounter.DROPPED_LATE : JoinCounter.DROPPED_TLS);
+            counters.add(timeout.hasExpired() ? JoinCounter.DROPPED_LATE : ifItFails);
             return;
         }
+        established = connection;
         try {
-            conversation.run(connection);
+            conversation.run();
             connection.end();
         } catch (InvalidMessage wrong) {
             counters.add(JoinCounter.DROPPED_MALFORMED);
@@ -101,23 +171,5 @@ final class Session {
         } catch (IOException gone) {
             // the peer is gone
         }
-    }
-
-    /** Receives the first message, and refuses other versions and peers that expect another cluster. */
-    static JoinMessage.Hello hello(JoinConnection connection, String cluster) throws IOException, Rejection {
-        JoinMessage.Hello hello = connection.receive(JoinMessage.Hello.class);
-        if (hello.format() != JoinMessage.FORMAT || hello.api() < NodeAddition.API_VERSION - 1)
-            throw new Rejection(
-                    JoinCounter.REFUSED_VERSION,
-                    JoinRefusal.VERSION,
-                    "this member supports version " + NodeAddition.API_VERSION + " of the join protocol in format "
-                            + JoinMessage.FORMAT + ", the other node version " + hello.api() + " in format "
-                            + hello.format() + "; install the same software version on both");
-        if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster))
-            throw new Rejection(
-                    JoinCounter.REFUSED_CLUSTER,
-                    JoinRefusal.WRONG_CLUSTER,
-                    "this node belongs to another cluster, " + cluster);
-        return hello;
     }
 }

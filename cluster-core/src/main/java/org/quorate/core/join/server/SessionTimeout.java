@@ -2,24 +2,23 @@ package org.quorate.core.join.server;
 
 import java.net.Socket;
 import java.time.Duration;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 
 /** Closes a peer's socket after a timeout. Thread-safe. */
 final class SessionTimeout {
     private final Socket peer;
-    private final ScheduledExecutorService timer;
+    private final Tasks timer;
     private final Runnable onKnownPeer;
     private final long beganNanos = System.nanoTime();
     private volatile boolean expired;
-    private @Nullable ScheduledFuture<?> closing;
+    private @Nullable Future<?> closing;
+    private long endNanos = beganNanos;
 
     /** @param onKnownPeer called when the peer turns out to be a member or a joining node */
-    SessionTimeout(Socket peer, ScheduledExecutorService timer, Runnable onKnownPeer) {
+    SessionTimeout(Socket peer, Tasks timer, Runnable onKnownPeer) {
         this.peer = peer;
         this.timer = timer;
         this.onKnownPeer = onKnownPeer;
@@ -33,23 +32,16 @@ final class SessionTimeout {
     /** Sets the timeout, counted from the start of the connection. */
     synchronized void set(Duration timeout) {
         cancel();
-        long left = timeout.toNanos() - (System.nanoTime() - beganNanos);
-        try {
-            closing = timer.schedule(
-                    () -> {
-                        expired = true;
-                        Resources.closeQuietly(peer);
-                    },
-                    Math.max(left, 0),
-                    TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException stopping) {
+        endNanos = beganNanos + timeout.toNanos();
+        closing = timer.after(Duration.ofNanos(nanosLeft()), () -> {
+            expired = true;
             Resources.closeQuietly(peer);
-        }
+        });
     }
 
     /** Returns the time until the socket is closed. */
     synchronized long nanosLeft() {
-        return closing == null ? 0 : closing.getDelay(TimeUnit.NANOSECONDS);
+        return Math.max(0, endNanos - System.nanoTime());
     }
 
     synchronized void cancel() {

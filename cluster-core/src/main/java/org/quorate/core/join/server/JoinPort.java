@@ -1,0 +1,147 @@
+package org.quorate.core.join.server;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.ServiceLoop;
+import org.quorate.core.system.Tasks;
+
+/**
+ * A TCP port that speaks the join protocol: that of a member, of formation, or for the setup of an arbiter. A
+ * {@link JoinService} says what it offers, and {@link JoinLimits} bound all its resources. Thread-safe.
+ */
+public final class JoinPort implements AutoCloseable {
+    private static final int BACKLOG = 256;
+
+    private final String purpose;
+    private final ServerSocketChannel channel;
+    private final InetSocketAddress address;
+    private final JoinCounters counters = new JoinCounters();
+
+    private volatile List<Lane> lanes = List.of();
+    private volatile @Nullable Lobby lobby;
+    private volatile @Nullable Thread acceptor;
+    private volatile boolean closed;
+
+    private JoinPort(String purpose, ServerSocketChannel channel) {
+        this.purpose = purpose;
+        this.channel = channel;
+        this.address = (InetSocketAddress) channel.socket().getLocalSocketAddress();
+    }
+
+    /**
+     * Takes the port without answering yet.
+     *
+     * @param purpose names the port in errors, such as {@code join}
+     * @param address with port 0 for any free one
+     * @throws ClusterException with {@link Code#PORT_BUSY} if the port cannot be opened
+     */
+    public static JoinPort bind(String purpose, InetSocketAddress address) {
+        try (Resources opened = new Resources()) {
+            ServerSocketChannel channel = opened.add(ServerSocketChannel.open());
+            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            channel.socket().bind(address, BACKLOG);
+            opened.keep();
+            return new JoinPort(purpose, channel);
+        } catch (IOException refused) {
+            throw busy(purpose, address, refused);
+        }
+    }
+
+    private static ClusterException busy(String purpose, InetSocketAddress address, IOException refused) {
+        return new ClusterException(
+                Code.PORT_BUSY,
+                "cannot open the " + purpose + " port " + address + " (" + refused.getMessage()
+                        + "); stop the process that uses it or choose another port",
+                refused);
+    }
+
+    /**
+     * Begins to answer, and returns this. Call it once. Closes the port if it fails.
+     *
+     * @param tasks ends late connections; close it after the port
+     * @param threads creates one thread that accepts connections, and those of the lanes
+     */
+    public JoinPort open(JoinService service, Tasks tasks, ThreadFactory threads) {
+        try (Resources opened = new Resources()) {
+            opened.add(this);
+            List<JoinLimits> limits = service.lanes();
+            lanes = limits.stream()
+                    .map(each -> new Lane(each, counters, tasks, threads))
+                    .toList();
+            Lobby.Arrivals arrivals = (peer, first, ago) -> take(service, peer, first, ago);
+            Lobby hall = limits.size() == 1
+                    ? null
+                    : opened.add(new Lobby(channel, limits.get(0).loginTimeout(), counters, arrivals));
+            lobby = hall;
+            Thread accepting = threads.newThread(() -> acceptAll(hall, arrivals));
+            accepting.start();
+            acceptor = accepting;
+            opened.keep();
+            return this;
+        } catch (IOException refused) {
+            throw busy(purpose, address, refused);
+        }
+    }
+
+    /** A port with one lane has nothing to choose, and so no lobby. */
+    private void acceptAll(@Nullable Lobby hall, Lobby.Arrivals arrivals) {
+        try (hall) {
+            new ServiceLoop("the " + purpose + " port " + address, () -> closed).run(() -> {
+                if (hall != null) hall.step();
+                else arrivals.take(channel.accept().socket(), new byte[0], Duration.ZERO);
+            });
+        }
+    }
+
+    private void take(JoinService service, Socket peer, byte[] first, Duration ago) {
+        try (Resources accepted = new Resources()) {
+            accepted.add(peer);
+            lanes.get(service.lane(peer, first)).take(peer, first, ago, service);
+            accepted.keep();
+        }
+    }
+
+    /** Returns the bound address. */
+    public InetSocketAddress address() {
+        return address;
+    }
+
+    /** Returns all counters since the start by name. */
+    public Map<String, Long> counters() {
+        return counters.all();
+    }
+
+    /** Returns the numbers of refused and dropped connections by reason, without zeros. */
+    public Map<String, Long> refusals() {
+        return counters.refusals();
+    }
+
+    /** Closes the port and all connections. Waits up to 5 s for the accepting thread, and for each lane. Idempotent. */
+    @Override
+    public void close() {
+        closed = true;
+        Resources.closeQuietly(channel);
+        Lobby hall = lobby;
+        if (hall != null) hall.wakeUp();
+        lanes.forEach(Lane::stop);
+        try {
+            Thread accepting = acceptor;
+            if (accepting != null) accepting.join(TimeUnit.SECONDS.toMillis(Lane.END_SECONDS));
+            for (Lane each : lanes) each.awaitEnd();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
