@@ -208,10 +208,21 @@ class CoreArchitectureTest {
     }
 
     @Test
+    void aRunningNodeDoesNotKnowHowItWasStarted() {
+        noClasses()
+                .that()
+                .resideInAPackage(CORE + "node.member")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(CORE + "node", CORE + "node.formed", CORE + "formation..")
+                .check(CLASSES);
+    }
+
+    @Test
     void nothingBelowNodeKnowsTheWholeNode() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(CORE + "node")
+                .resideOutsideOfPackage(CORE + "node..")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(ClusterManager.class)
@@ -226,7 +237,7 @@ class CoreArchitectureTest {
     void onlyTheOwnerOfAServiceKnowsTheRuntime() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(CORE + "node", RUNTIME)
+                .resideOutsideOfPackages(CORE + "node..", RUNTIME)
                 .and()
                 .doNotImplement(NodeService.class)
                 .should()

@@ -15,6 +15,7 @@ import org.quorate.NodeId;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.config.LocalNodeFinder;
 import org.quorate.core.files.ConfFile;
+import org.quorate.core.node.member.ConfFileSource;
 import org.quorate.core.runtime.NodeSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.files.Digests;
+import org.quorate.core.node.member.ConfFileSource;
 import org.quorate.core.runtime.loop.ConfigurationSource;
 
 /** A corosync.conf that another program keeps current, and a key file that it does not name. */

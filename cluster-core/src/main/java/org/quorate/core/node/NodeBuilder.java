@@ -3,13 +3,13 @@ package org.quorate.core.node;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -20,16 +20,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.CertificateReport;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
-import org.quorate.ClusterException.Code;
 import org.quorate.ClusterKey;
 import org.quorate.ClusterListener;
 import org.quorate.ClusterManager;
 import org.quorate.Formation;
 import org.quorate.Heuristics;
-import org.quorate.JoinInfo;
 import org.quorate.JoinRequest;
 import org.quorate.Link;
-import org.quorate.NodeConfig;
 import org.quorate.NodeId;
 import org.quorate.NodeSetup;
 import org.quorate.Progress;
@@ -41,8 +38,12 @@ import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.join.auth.PasswordFile;
 import org.quorate.core.lease.LeaseSettings;
-import org.quorate.core.node.NodeEnvironment.JoinAddress;
-import org.quorate.core.node.NodePreparation.Ready;
+import org.quorate.core.node.formed.FormationWait;
+import org.quorate.core.node.formed.FormedStart;
+import org.quorate.core.node.member.EmbeddedClusterManager;
+import org.quorate.core.node.member.NodeEnvironment;
+import org.quorate.core.node.member.NodeEnvironment.JoinAddress;
+import org.quorate.core.node.member.NodeParts;
 import org.quorate.core.pki.LibraryProblem;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.RuntimeOptions;
@@ -50,20 +51,9 @@ import org.quorate.core.system.OwnThread;
 import org.quorate.internal.Durations;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds and starts nodes. Not thread-safe. */
 public final class NodeBuilder implements ClusterManager.Builder {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeBuilder.class);
-
-    /** How long a node without data waits for the others if it has not joined them just now; they may be off. */
-    private static final Duration FIRST_QUORUM = Duration.ofSeconds(3);
-
-    private static final Duration FIRST_DATA = Duration.ofSeconds(30);
-
-    /** Short, because a member gives a new node its votes in a callback, which may be waiting for this start. */
-    private static final Duration FIRST_VOTES = Duration.ofSeconds(5);
 
     private final LocalHost host;
     private final Clock clock;
@@ -80,7 +70,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private int secretIterations = PasswordFile.ITERATIONS;
     private @Nullable Function<FixedConfig, NodeSettings> config;
     private final List<ClusterListener> listeners = new ArrayList<>();
-    private RuntimeOptions options;
+    private final Map<String, String> attributes = new HashMap<>();
+    private @Nullable Executor callbackExecutor;
+    private @Nullable LinkTransport transport;
+    private @Nullable QuorumProvider quorumProvider;
+    private @Nullable Heuristics heuristics;
+    private boolean resolvesLater;
+    private boolean keepsStoreOnRing;
+    private StreamOptions streams = StreamOptions.DEFAULT;
     private Duration addressTimeout = Duration.ZERO;
     private Consumer<Progress> progress = step -> {};
     private LeaseSettings leases = LeaseSettings.DEFAULT;
@@ -88,7 +85,6 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private NodeBuilder(LocalHost host, Clock clock) {
         this.host = host;
         this.clock = clock;
-        this.options = RuntimeOptions.DEFAULT.withHost(host);
     }
 
     /** Creates a builder for a node on {@code host}. */
@@ -123,7 +119,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder attribute(String name, String value) {
-        options = options.withAttribute(name, value);
+        attributes.put(Objects.requireNonNull(name), Objects.requireNonNull(value));
         return this;
     }
 
@@ -203,19 +199,19 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder resolveLater() {
-        options = options.resolvingLater();
+        resolvesLater = true;
         return this;
     }
 
     @Override
     public NodeBuilder storeOnRing() {
-        options = options.keepingStoreOnRing();
+        keepsStoreOnRing = true;
         return this;
     }
 
     @Override
-    public NodeBuilder streams(StreamOptions streams) {
-        options = options.withStreams(Objects.requireNonNull(streams));
+    public NodeBuilder streams(StreamOptions options) {
+        streams = Objects.requireNonNull(options);
         return this;
     }
 
@@ -233,7 +229,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder callbackExecutor(Executor executor) {
-        options = options.withCallbackExecutor(executor);
+        callbackExecutor = executor;
         return this;
     }
 
@@ -257,19 +253,19 @@ public final class NodeBuilder implements ClusterManager.Builder {
 
     @Override
     public NodeBuilder heuristics(Heuristics check) {
-        options = options.withHeuristics(check);
+        heuristics = check;
         return this;
     }
 
     @Override
     public NodeBuilder transport(LinkTransport instance) {
-        options = options.withTransport(instance);
+        transport = instance;
         return this;
     }
 
     @Override
     public NodeBuilder quorumProvider(QuorumProvider instance) {
-        options = options.withQuorumProvider(instance);
+        quorumProvider = instance;
         return this;
     }
 
@@ -297,16 +293,16 @@ public final class NodeBuilder implements ClusterManager.Builder {
         AddressWait wait = new AddressWait(host, addressTimeout, progress, isCancelled);
         Function<FixedConfig, NodeSettings> fixed = config;
         EmbeddedClusterManager node;
-        if (formation != null) node = startReplica(formation, wait, isCancelled);
+        if (formation != null) node = startFormed(formation, wait, isCancelled);
         else {
             if (dataDir != null) FormationDirectory.checkIsNone(dataDir);
-            node = fixed != null ? startFixed(fixed, wait) : startStored(wait);
+            node = fixed != null ? startFixed(fixed, wait) : invited().start(wait, options(), leases);
         }
         listeners.forEach(node::addListener);
         return node;
     }
 
-    private EmbeddedClusterManager startReplica(Formation replicas, AddressWait wait, BooleanSupplier isCancelled) {
+    private EmbeddedClusterManager startFormed(Formation replicas, AddressWait wait, BooleanSupplier isCancelled) {
         if (config != null || newCluster != null || request != null)
             throw new IllegalStateException("formation creates or joins the cluster by itself; use either formation, or"
                     + " config, createIfAbsent or joinIfAbsent");
@@ -317,22 +313,14 @@ public final class NodeBuilder implements ClusterManager.Builder {
             throw new IllegalStateException("a replica needs a data directory that outlives it; set it with dataDir,"
                     + " or make the formation disposable");
         wait.forOneOf(links.stream().map(Link::address).toList());
-        ReplicaWait forCluster = new ReplicaWait(replicas, host, progress, isCancelled);
-        while (true) {
-            NodeEnvironment environment = environment(dataDir != null ? dataDir : ReplicaStart.temporaryDirectory());
-            EmbeddedClusterManager node = new ReplicaStart(
-                            replicas, environment, dataDir == null, options, leases, secretIterations)
-                    .run(forCluster)
-                    .orElse(null);
-            if (node == null) continue;
-            try {
-                if (!node.hadData()) awaitData(node, FIRST_DATA, FIRST_DATA);
-                return node;
-            } catch (ClusterException ended) {
-                // The application has not seen the node, so the replica goes on as an empty one.
-                if (ended.code() != ClusterException.Code.REMOVED) throw ended;
-            }
-        }
+        return FormedStart.run(
+                replicas,
+                new FormationWait(replicas, host, progress, isCancelled),
+                Optional.ofNullable(dataDir),
+                this::environment,
+                options(),
+                leases,
+                secretIterations);
     }
 
     private EmbeddedClusterManager startFixed(Function<FixedConfig, NodeSettings> fixed, AddressWait wait) {
@@ -349,65 +337,23 @@ public final class NodeBuilder implements ClusterManager.Builder {
             settings.config()
                     .node(settings.self())
                     .ifPresent(own -> wait.forOneOf(own.addresses().values()));
-            return EmbeddedClusterManager.start(NodeParts.build(settings, options, leases, clock), Optional.empty());
+            return EmbeddedClusterManager.startFixed(NodeParts.build(settings, options(), leases, clock));
         } finally {
             settings.wipeKey();
         }
     }
 
-    private EmbeddedClusterManager startStored(AddressWait wait) {
-        NodeEnvironment environment = environment();
-        NodePreparation preparation = preparation(environment);
-        if (!environment.directory().isInCluster())
-            wait.forOneOf(links.stream().map(Link::address).toList());
-        Ready ready = preparation.ready();
-        for (String warning : ready.warnings()) LOG.warn("{}: {}", dataDir, warning);
-        StoredNode stored = ready.node();
-        for (String warning : stored.warnings()) LOG.warn("{}", warning);
-        wait.forOneOf(stored.entry().addresses().values());
-        NodeSettings settings =
-                stored.settings(ready.isJoined() ? environment.votes().orElse(1) : 0);
-        try {
-            NodeParts parts =
-                    NodeParts.build(settings.withJoinPorts(Set.of(environment.joinPort())), options, leases, clock);
-            EmbeddedClusterManager node = EmbeddedClusterManager.start(
-                    parts, Optional.of(new NodeMaintenance(environment, stored, parts, Optional.empty())));
-            if (ready.isJoined() && request != null) awaitData(node, request.quorumTimeout(), request.quorumTimeout());
-            else if (!node.hadData()) awaitData(node, FIRST_QUORUM, FIRST_DATA);
-            return node;
-        } finally {
-            settings.wipeKey();
-        }
-    }
-
-    /**
-     * Waits until a node with an empty replica is quorate and then ready. Both times count from now. If the node stops
-     * meanwhile, closes it and throws the reason.
-     */
-    private static void awaitData(EmbeddedClusterManager node, Duration forQuorum, Duration forData) {
-        long begin = System.nanoTime();
-        try {
-            if (!node.awaitQuorum(forQuorum))
-                LOG.warn(
-                        "node {} is not quorate after {} s, has no data of the store yet, and keeps trying to reach"
-                                + " the other nodes: {}",
-                        node.self(),
-                        forQuorum.toSeconds(),
-                        node.quorum().explanation().text());
-            else if (!node.runtime().awaitFirstData(forData.minusNanos(System.nanoTime() - begin)))
-                LOG.warn(
-                        "node {} may have no data of the store after {} s. {}",
-                        node.self(),
-                        forData.toSeconds(),
-                        node.readiness().message());
-            else if (!node.runtime().awaitFirstReadiness(FIRST_VOTES))
-                LOG.info("node {}: {}", node.self(), node.readiness().message());
-        } catch (ClusterException ended) {
-            node.close();
-            throw ended.getCause() instanceof ClusterException reason ? reason : ended;
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
-        }
+    private RuntimeOptions options() {
+        return new RuntimeOptions(
+                Map.copyOf(attributes),
+                Optional.ofNullable(callbackExecutor),
+                Optional.ofNullable(transport),
+                Optional.ofNullable(quorumProvider),
+                Optional.ofNullable(heuristics),
+                host,
+                resolvesLater,
+                keepsStoreOnRing,
+                streams);
     }
 
     private NodeEnvironment environment() {
@@ -434,8 +380,8 @@ public final class NodeBuilder implements ClusterManager.Builder {
                 host);
     }
 
-    private NodePreparation preparation(NodeEnvironment environment) {
-        return new NodePreparation(environment, Optional.ofNullable(newCluster), Optional.ofNullable(request));
+    private InvitedStart invited() {
+        return new InvitedStart(environment(), Optional.ofNullable(newCluster), Optional.ofNullable(request));
     }
 
     @Override
@@ -454,51 +400,7 @@ public final class NodeBuilder implements ClusterManager.Builder {
     private NodeSetup prepareHere() {
         if (formation != null)
             throw new IllegalStateException("a replica finds its cluster when it starts, and needs no preparation");
-        NodeEnvironment environment = environment();
-        if (request == null || !request.isForced())
-            FormationDirectory.checkIsNone(environment.directory().path());
-        Ready ready = prepared(environment);
-        StoredNode node = ready.node();
-        List<String> warnings = new ArrayList<>(ready.warnings());
-        if (ready.isJoined()) JoinClients.twoNodeAdvice(node.config()).ifPresent(warnings::add);
-        warnings.addAll(node.conf().warnings());
-        Optional<Instant> end = updateCertificate(environment.directory(), warnings);
-        Optional<JoinInfo> joinInfo = node.directory().certificates().exist()
-                ? Optional.of(node.directory().joinInfo(host))
-                : Optional.empty();
-        NodeConfig entry = node.entry();
-        return new NodeSetup(
-                ready.isCreated() || ready.isJoined(),
-                node.config().clusterName(),
-                entry.id(),
-                entry.name(),
-                entry.votes(),
-                joinInfo,
-                end,
-                warnings);
-    }
 
-    /** Repairs the certificate of an existing node first, because the node cannot be read without it. */
-    private Ready prepared(NodeEnvironment environment) {
-        List<String> unrepaired = new ArrayList<>();
-        if (environment.directory().isInCluster()) {
-            Optional<Instant> unused = updateCertificate(environment.directory(), unrepaired);
-        }
-        try {
-            return preparation(environment).readyAnew();
-        } catch (ClusterException damaged) {
-            if (damaged.code() != Code.DATA_DIR_UNUSABLE || unrepaired.isEmpty()) throw damaged;
-            throw new ClusterException(damaged.code(), String.join("; ", unrepaired), damaged);
-        }
-    }
-
-    /** Replaces missing, damaged and expiring certificates. Returns when the node's own expires. */
-    private Optional<Instant> updateCertificate(DataDirectory directory, List<String> warnings) {
-        try {
-            return Optional.of(CertificateUpdate.run(directory, false, host).notAfter());
-        } catch (ClusterException refused) {
-            warnings.add(String.valueOf(refused.getMessage()));
-            return Optional.empty();
-        }
+        return invited().prepare();
     }
 }

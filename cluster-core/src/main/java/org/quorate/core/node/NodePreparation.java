@@ -15,6 +15,9 @@ import org.quorate.core.files.NodeFiles;
 import org.quorate.core.join.auth.Credential;
 import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.join.client.JoinResult;
+import org.quorate.core.node.member.JoinClients;
+import org.quorate.core.node.member.NodeEnvironment;
+import org.quorate.core.node.member.StoredNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

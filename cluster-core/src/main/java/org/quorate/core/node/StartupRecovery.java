@@ -5,6 +5,8 @@ import org.quorate.ClusterException;
 import org.quorate.ClusterException.Code;
 import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.DirectoryLock;
+import org.quorate.core.node.member.JoinClients;
+import org.quorate.core.node.member.NodeEnvironment;
 import org.quorate.core.system.FileProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

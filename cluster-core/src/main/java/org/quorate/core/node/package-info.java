@@ -1,7 +1,6 @@
 /**
- * Builds a node and starts it. {@link org.quorate.core.node.NodeBuilder} turns each way to start into settings,
- * {@link org.quorate.core.node.NodeParts} builds the parts, and {@link org.quorate.core.node.EmbeddedClusterManager}
- * starts them and is the object that an application holds.
+ * Starts nodes and arbiters. {@link org.quorate.core.node.NodeBuilder} chooses one of three ways to find a cluster: a
+ * fixed configuration, an invitation, or formation.
  */
 @NullMarked
 package org.quorate.core.node;

@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
 import org.quorate.ClusterManager;
 import org.quorate.JoinRequest;
 import org.quorate.NodeId;
+import org.quorate.StreamOptions;
 import org.quorate.core.config.InitialConf;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.files.ClusterCreation;
@@ -34,6 +35,11 @@ import org.quorate.core.join.client.LinkProbe;
 import org.quorate.core.join.probe.JoinerProbe;
 import org.quorate.core.join.wire.ProbePlan;
 import org.quorate.core.lease.LeaseSettings;
+import org.quorate.core.node.member.EmbeddedClusterManager;
+import org.quorate.core.node.member.ManagedNode;
+import org.quorate.core.node.member.NodeEnvironment;
+import org.quorate.core.node.member.NodeParts;
+import org.quorate.core.node.member.StoredNode;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.runtime.address.AddressTable;
@@ -182,9 +188,22 @@ final class MovingNodes implements AutoCloseable {
         StoredNode stored = StoredNode.read(DataDirectory.at(directory(name)), host);
         NodeSettings settings = stored.settings(1).withAddresses(table);
         NodeParts parts = NodeParts.build(
-                settings, RuntimeOptions.DEFAULT.withHost(host), LeaseSettings.DEFAULT, Clock.systemUTC());
-        NodeMaintenance maintenance = new NodeMaintenance(environment(name, joinPort), stored, parts, Optional.empty());
-        Node node = new Node(EmbeddedClusterManager.start(parts, Optional.of(maintenance)), table, joinPort);
+                settings,
+                new RuntimeOptions(
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        host,
+                        false,
+                        false,
+                        StreamOptions.DEFAULT),
+                LeaseSettings.DEFAULT,
+                Clock.systemUTC());
+        NodeEnvironment environment = environment(name, joinPort);
+        ManagedNode started = ManagedNode.start(environment, name, parts, new InvitedMode(environment, stored.entry()));
+        Node node = new Node(EmbeddedClusterManager.of(parts, started.admin()), table, joinPort);
         running.put(name, node);
         return node;
     }

@@ -24,6 +24,7 @@ import org.quorate.JoinRequest;
 import org.quorate.Link;
 import org.quorate.LinkConfig;
 import org.quorate.NodeConfig;
+import org.quorate.core.node.member.EmbeddedClusterManager;
 import org.quorate.testkit.FreePort;
 
 /** How applications learn why a node ended or did not start, and whether starting it again helps. */

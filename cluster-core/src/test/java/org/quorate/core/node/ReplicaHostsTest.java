@@ -15,6 +15,7 @@ import org.quorate.Formation;
 import org.quorate.core.config.LocalHost;
 import org.quorate.core.join.HostWithSeeds;
 import org.quorate.core.join.SimpleHost;
+import org.quorate.core.node.formed.FormationWait;
 import org.quorate.core.system.SystemHost;
 
 /** Replicas on hosts whose names and addresses do not tell at once where they belong. */
@@ -60,8 +61,8 @@ class ReplicaHostsTest {
     void aTimeoutHasAReasonAndNamesTheCacheOfTheJvm() {
         System.setProperty("sun.net.inetaddr.ttl", "-1");
         try {
-            ReplicaWait wait =
-                    new ReplicaWait(BY_NAME.timeout(Duration.ofMillis(1)), new SystemHost(), step -> {}, () -> false);
+            FormationWait wait =
+                    new FormationWait(BY_NAME.timeout(Duration.ofMillis(1)), new SystemHost(), step -> {}, () -> false);
             assertThatThrownBy(() -> {
                         while (true) wait.goOn("");
                     })

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ClusterConfig;
 import org.quorate.NodeConfig;
 import org.quorate.NodeId;
+import org.quorate.core.node.member.NodeCluster;
+import org.quorate.core.node.member.NodeParts;
 import org.quorate.core.runtime.NewNode;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;

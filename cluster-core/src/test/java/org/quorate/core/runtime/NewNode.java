@@ -3,6 +3,7 @@ package org.quorate.core.runtime;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,9 +12,11 @@ import java.util.function.Function;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterListener;
 import org.quorate.NodeId;
+import org.quorate.StreamOptions;
 import org.quorate.core.lease.LeaseSettings;
-import org.quorate.core.node.NodeParts;
+import org.quorate.core.node.member.NodeParts;
 import org.quorate.core.runtime.loop.ConfigurationSource;
+import org.quorate.core.system.SystemHost;
 import org.quorate.internal.StateStore;
 import org.quorate.spi.LinkTransport;
 import org.quorate.spi.QuorumProvider;
@@ -26,7 +29,10 @@ public final class NewNode {
     private byte[] key = new byte[0];
     private Optional<Path> dataDir = Optional.empty();
     private Optional<ConfigurationSource> source = Optional.empty();
-    private RuntimeOptions options = RuntimeOptions.DEFAULT;
+    private final Map<String, String> attributes = new HashMap<>();
+    private Optional<LinkTransport> transport = Optional.empty();
+    private Optional<QuorumProvider> provider = Optional.empty();
+    private Optional<Executor> executor = Optional.empty();
     private Function<NodeSettings, StateStore> stores = NodeResources::store;
 
     private NewNode(ClusterConfig config, NodeId self) {
@@ -59,22 +65,22 @@ public final class NewNode {
     }
 
     public NewNode transport(LinkTransport transport) {
-        options = options.withTransport(transport);
+        this.transport = Optional.of(transport);
         return this;
     }
 
     public NewNode quorumProvider(QuorumProvider provider) {
-        options = options.withQuorumProvider(provider);
+        this.provider = Optional.of(provider);
         return this;
     }
 
     public NewNode callbackExecutor(Executor executor) {
-        options = options.withCallbackExecutor(executor);
+        this.executor = Optional.of(executor);
         return this;
     }
 
     public NewNode attributes(Map<String, String> values) {
-        values.forEach((name, value) -> options = options.withAttribute(name, value));
+        attributes.putAll(values);
         return this;
     }
 
@@ -88,7 +94,16 @@ public final class NewNode {
     }
 
     RuntimeOptions options() {
-        return options;
+        return new RuntimeOptions(
+                Map.copyOf(attributes),
+                executor,
+                transport,
+                provider,
+                Optional.empty(),
+                new SystemHost(),
+                false,
+                false,
+                StreamOptions.DEFAULT);
     }
 
     /** Returns a member of the ring without a store and locks. */
@@ -97,13 +112,13 @@ public final class NewNode {
     }
 
     NodeRuntime runtime(NodeResources.EngineFactory engines, Clock clock) {
-        NodeRuntime runtime = new NodeRuntime(settings(), options, clock, engines, stores);
+        NodeRuntime runtime = new NodeRuntime(settings(), options(), clock, engines, stores);
         listeners.forEach(runtime::addListener);
         return runtime;
     }
 
     /** Returns a node with a store and locks. */
     public NodeParts parts() {
-        return NodeParts.build(settings(), options, LeaseSettings.DEFAULT, Clock.systemUTC());
+        return NodeParts.build(settings(), options(), LeaseSettings.DEFAULT, Clock.systemUTC());
     }
 }

@@ -33,7 +33,7 @@ import org.quorate.StoreReplica;
 import org.quorate.StoreReplica.State;
 import org.quorate.StoreStatus;
 import org.quorate.Transaction;
-import org.quorate.core.node.EmbeddedClusterManager;
+import org.quorate.core.node.member.EmbeddedClusterManager;
 import org.quorate.spi.EventLoop;
 import org.quorate.testing.TestCluster;
 

@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -30,10 +31,11 @@ import org.quorate.Registration;
 import org.quorate.StreamOptions;
 import org.quorate.Streams;
 import org.quorate.core.lease.LeaseSettings;
-import org.quorate.core.node.NodeParts;
+import org.quorate.core.node.member.NodeParts;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.SystemHost;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 import org.quorate.testing.TestCluster;
@@ -235,9 +237,16 @@ class StreamFailuresTest {
                 ClusterKey.generate().bytes(),
                 Optional.empty(),
                 Optional.empty());
-        RuntimeOptions options = RuntimeOptions.DEFAULT
-                .withTransport(new MemoryTransport(new MemoryNetwork(1)))
-                .withStreams(ANY_PORT);
+        RuntimeOptions options = new RuntimeOptions(
+                Map.of(),
+                Optional.empty(),
+                Optional.of(new MemoryTransport(new MemoryNetwork(1))),
+                Optional.empty(),
+                Optional.empty(),
+                new SystemHost(),
+                false,
+                false,
+                ANY_PORT);
         CompletableFuture<Void> hang = new CompletableFuture<>();
         try (NodeParts parts = NodeParts.build(settings, options, LeaseSettings.DEFAULT, Clock.systemUTC())) {
             Streams internal = parts.streams().internal();

@@ -26,7 +26,7 @@ import org.quorate.NodeConfig;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.agent.socket.AdminException;
-import org.quorate.core.node.EmbeddedClusterManager;
+import org.quorate.core.node.member.EmbeddedClusterManager;
 import org.quorate.sim.MemoryNetwork;
 import org.quorate.sim.MemoryTransport;
 import org.quorate.spi.LinkTransport;

@@ -18,7 +18,7 @@ import org.quorate.ClusterManager;
 import org.quorate.Formation;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ConfigJson;
-import org.quorate.core.node.EmbeddedClusterManager;
+import org.quorate.core.node.member.EmbeddedClusterManager;
 import org.quorate.testkit.LoopbackAddress;
 
 /** The agent of a replica says what it waits for, and starts its node again by itself. */

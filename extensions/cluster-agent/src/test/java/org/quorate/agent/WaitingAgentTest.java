@@ -22,7 +22,7 @@ import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.socket.AdminClient;
 import org.quorate.agent.socket.AdminException;
-import org.quorate.core.node.EmbeddedClusterManager;
+import org.quorate.core.node.member.EmbeddedClusterManager;
 
 /** An agent waits for a cluster, runs the node that is created or joined, and waits again when that has left. */
 @Timeout(180)

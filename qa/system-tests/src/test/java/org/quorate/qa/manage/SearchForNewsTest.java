@@ -1,5 +1,7 @@
 package org.quorate.qa.manage;
 
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,19 +21,24 @@ class SearchForNewsTest {
     void goesOnAfterTheConfigurationWasUnreadableForAWhile(@TempDir Path top) throws Exception {
         try (LoopbackNodes nodes = new LoopbackNodes(top, "apple", "plum")) {
             ClusterManager apple = nodes.first("apple", "orchard");
-            nodes.join("plum", apple);
+            ClusterManager plum = nodes.join("plum", apple);
             nodes.awaitTogether("apple", "plum");
             Path conf = nodes.folder("plum").resolve("corosync.conf");
             String text = Files.readString(conf);
             Files.writeString(conf, "totem {");
             apple.close();
-            Await.holds(Duration.ofSeconds(15), "the node searches", () -> "", SearchForNewsTest::isSearching);
-            Files.writeString(conf, text);
+            Await.holds(
+                    Duration.ofSeconds(7),
+                    "plum waits",
+                    () -> "",
+                    () -> !plum.whenClosed().isDone());
+            try (ServerSocket portOfApple = new ServerSocket()) {
+                portOfApple.setReuseAddress(true);
+                portOfApple.bind(new InetSocketAddress(nodes.address("apple"), nodes.joinPort()));
+                portOfApple.setSoTimeout(30_000);
+                Files.writeString(conf, text);
+                portOfApple.accept().close();
+            }
         }
-    }
-
-    private static boolean isSearching() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().equals("cluster-2-catch-up"));
     }
 }

@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +9,7 @@ import org.quorate.core.config.CorosyncConf;
 import org.quorate.core.files.ConfFile;
 import org.quorate.core.runtime.StartCheck;
 import org.quorate.core.runtime.loop.ConfigurationSource;
+import org.quorate.core.runtime.loop.ConfigurationSource.Fresh;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,7 @@ public final class ConfFileSource implements ConfigurationSource {
     }
 
     /** Returns a source that reads {@code file}, which changes with the configuration of the cluster. */
-    static ConfigurationSource ofMember(Path file) {
+    public static ConfigurationSource ofMember(Path file) {
         return new ConfFileSource(file, true);
     }
 
@@ -53,7 +54,7 @@ public final class ConfFileSource implements ConfigurationSource {
     /**
      * Accepts settings that only prevent a start, with a warning: Corosync daemons in the same ring apply them, too.
      */
-    static ClusterConfig reloaded(CorosyncConf read, Path file) {
+    public static ClusterConfig reloaded(CorosyncConf read, Path file) {
         ClusterConfig config = read.toClusterConfig();
         try {
             List<String> unused = StartCheck.warnings(config);

@@ -1,8 +1,9 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -18,9 +19,13 @@ import org.quorate.ClusterException.Code;
 import org.quorate.ConfigComparison;
 import org.quorate.CryptoConfig;
 import org.quorate.JoinInfo;
+import org.quorate.NodeConfig;
 import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.core.config.ConfEdit;
+import org.quorate.core.files.CertificateUpdate;
+import org.quorate.core.files.StoredConfig;
+import org.quorate.core.join.auth.JoinToken;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.callback.NodeFuture;
 import org.quorate.core.system.OwnThread;
@@ -28,7 +33,8 @@ import org.quorate.internal.Durations;
 
 /** Translates the operations of the API to edits of the configuration and to tasks in the data directory. */
 final class NodeAdmin implements ClusterAdmin {
-    private final Supplier<MemberServices> services;
+
+    private final Supplier<Services> services;
     private final Function<ChangeOptions, CompletableFuture<ChangeReport>> departure;
     private final NodeRuntime node;
     private final ChangeOptions options;
@@ -38,14 +44,14 @@ final class NodeAdmin implements ClusterAdmin {
      * @param departure removes the node from its cluster
      */
     NodeAdmin(
-            Supplier<MemberServices> services,
+            Supplier<Services> services,
             Function<ChangeOptions, CompletableFuture<ChangeReport>> departure,
             NodeRuntime node) {
         this(services, departure, node, ChangeOptions.DEFAULT);
     }
 
     private NodeAdmin(
-            Supplier<MemberServices> services,
+            Supplier<Services> services,
             Function<ChangeOptions, CompletableFuture<ChangeReport>> departure,
             NodeRuntime node,
             ChangeOptions options) {
@@ -85,8 +91,11 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     /** Runs a task that may block in the background. */
-    private <T> CompletableFuture<T> task(Supplier<T> operation) {
-        return future(() -> services.get().tasks().call(OwnThread.name(node.id(), "admin"), operation::get));
+    private <T> CompletableFuture<T> task(Function<Services, T> operation) {
+        return future(() -> {
+            Services own = services.get();
+            return own.tasks().call(OwnThread.name(node.id(), "admin"), () -> operation.apply(own));
+        });
     }
 
     private CompletableFuture<ChangeReport> change(ConfEdit edit) {
@@ -95,24 +104,44 @@ final class NodeAdmin implements ClusterAdmin {
 
     @Override
     public CompletableFuture<JoinInfo> joinInfo() {
-        return task(() -> services.get().joinInfo());
+        return task(own -> {
+            own.mode().checkTakesCredentials("join information");
+            return own.member().directory().joinInfo(own.member().host());
+        });
     }
 
     @Override
     public CompletableFuture<String> createJoinToken(Duration validity) {
-        return task(() -> services.get().createToken(validity, ""));
+        return createReplacementToken("", validity);
     }
 
     @Override
     public CompletableFuture<String> createReplacementToken(String replaced, Duration validity) {
-        return task(() -> services.get().createToken(validity, replaced));
+        return task(own -> {
+            own.mode().checkTakesCredentials("tokens");
+            if (!replaced.isEmpty()) checkListed(own.changes().stored(), replaced);
+            try (JoinToken token = own.member().tokens().issue(validity, replaced)) {
+                return token.text();
+            }
+        });
+    }
+
+    private static void checkListed(StoredConfig config, String replaced) {
+        List<String> names =
+                config.settings().nodes().stream().map(NodeConfig::name).toList();
+        if (!names.contains(replaced))
+            throw new ClusterException(
+                    Code.NODE_NOT_LISTED,
+                    "there is no node " + replaced + " to replace; the nodes are " + String.join(", ", names));
     }
 
     @Override
     public CompletableFuture<Void> setJoinPassword(char[] password) {
         char[] copy = password.clone();
-        CompletableFuture<Void> result = task(() -> {
-            services.get().setPassword(copy);
+        CompletableFuture<Void> result = task(own -> {
+            own.mode().checkTakesCredentials("join password");
+            if (copy.length == 0) own.member().password().clear();
+            else own.member().password().set(copy);
             return null;
         });
         var unused = result.whenComplete((set, failure) -> Arrays.fill(copy, '\0'));
@@ -157,7 +186,7 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public CompletableFuture<ChangeReport> setQuorumDevice(QuorumDeviceConfig device) {
         return future(() -> {
-            services.get().checkTakesDevice();
+            services.get().mode().checkTakesDevice();
             return new DeviceSetup(node, services.get(), device, options).run();
         });
     }
@@ -174,12 +203,22 @@ final class NodeAdmin implements ClusterAdmin {
 
     @Override
     public CompletableFuture<Instant> renewCertificate() {
-        return task(() -> services.get().renewCertificate(options.isForced()).expires());
+        return task(own -> renew(own).expires());
     }
 
     @Override
     public CompletableFuture<CertificateReport> updateCertificates() {
-        return task(() -> services.get().renewCertificate(options.isForced()));
+        return task(this::renew);
+    }
+
+    private CertificateReport renew(Services own) {
+        CertificateReport report = CertificateUpdate.run(
+                        own.member().directory(),
+                        options.isForced(),
+                        own.member().host())
+                .report();
+        own.changes().publishRenewedCertificate();
+        return report;
     }
 
     @Override

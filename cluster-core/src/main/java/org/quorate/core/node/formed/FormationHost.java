@@ -1,14 +1,12 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -33,6 +31,11 @@ import org.quorate.core.join.client.JoinFailure;
 import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Round;
 import org.quorate.core.join.wire.Presence;
+import org.quorate.core.node.member.EmbeddedClusterManager;
+import org.quorate.core.node.member.ManagedNode;
+import org.quorate.core.node.member.NodeParts;
+import org.quorate.core.node.member.StoredNode;
+import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.runtime.NodeSettings;
 import org.quorate.core.runtime.address.AddressTable;
 import org.quorate.core.runtime.callback.NodeFuture;
@@ -44,19 +47,16 @@ import org.quorate.core.system.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replica from its start to its end: carries out what the engine of formation decides. Thread-safe. */
-final class RunningReplica implements FormationEffect.Host {
-    private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
-
-    /** The engine's 20 s to leave, and the time to stop. */
-    private static final long CLOSE_MILLIS = 35_000;
+/** An instance from its start to its end: carries out what the engine of formation decides. Thread-safe. */
+final class FormationHost implements FormationEffect.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(FormationHost.class);
 
     private final ReplicaSettings settings;
-    private final ReplicaFiles files;
-    private final ReplicaPort port;
+    private final FormationFiles files;
+    private final Inquiries port;
     private final PlaceCheck place;
     private final Function<NodeSettings, NodeParts> builder;
-    private final Tasks tasks = Tasks.start("cluster");
+    private final Tasks tasks;
     private final FormationLoop loop;
     private final CompletableFuture<EmbeddedClusterManager> formed = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -65,21 +65,23 @@ final class RunningReplica implements FormationEffect.Host {
     private volatile @Nullable Run run;
     private volatile @Nullable ClusterException failure;
     private volatile String waiting = "";
-    private volatile int clusters;
+
     private volatile boolean isRemoved;
     private volatile boolean isClosing;
     private volatile boolean isDiscarding;
     private boolean isReleased; // guarded by this
 
-    private record Run(ReplicaNode node, EmbeddedClusterManager manager, NodeObserver observer) {}
+    private record Run(ManagedNode node, FormedMode mode, NodeObserver observer) {}
 
-    /** Takes over the files and the port. */
-    RunningReplica(
+    /** Takes over the tasks, the files and the port. */
+    FormationHost(
+            Tasks tasks,
             ReplicaSettings settings,
-            ReplicaFiles files,
-            ReplicaPort port,
+            FormationFiles files,
+            Inquiries port,
             PlaceCheck place,
             Function<NodeSettings, NodeParts> builder) {
+        this.tasks = tasks;
         this.place = place;
         this.settings = settings;
         this.files = files;
@@ -89,14 +91,14 @@ final class RunningReplica implements FormationEffect.Host {
         this.addresses = new AddressTable(settings.link());
     }
 
-    void begin() throws IOException {
+    void begin() {
         FormationInput.Start start = files.start();
         port.begin(files::isInRoster, this::report);
         loop.submit(start);
         OwnThread.start("cluster-formation", this::live);
     }
 
-    /** Completes when the node runs in a formed cluster. Fails if the replica ends before. */
+    /** Completes when the node runs in a formed cluster. Fails if the instance ends before. */
     CompletableFuture<EmbeddedClusterManager> whenFormed() {
         return formed;
     }
@@ -105,7 +107,7 @@ final class RunningReplica implements FormationEffect.Host {
         return place;
     }
 
-    /** Returns what the replica is waiting for. */
+    /** Returns what the instance is waiting for. */
     String reason() {
         return waiting;
     }
@@ -169,12 +171,9 @@ final class RunningReplica implements FormationEffect.Host {
         if (present != null && formed.isDone()) present.node.parts().giveBackLocks();
         if (present != null) present.observer.wake();
         loop.submit(new FormationInput.Close());
-        awaitEnd();
-    }
 
-    private void awaitEnd() {
-        if (OwnThread.await(ended, CLOSE_MILLIS)) return;
-        LOG.warn("node {}: still stopping after {} s", settings.name(), CLOSE_MILLIS / 1000);
+        if (OwnThread.await(ended, FormedMode.CLOSE_MILLIS)) return;
+        LOG.warn("node {}: still stopping after {} s", settings.name(), FormedMode.CLOSE_MILLIS / 1000);
         loop.end();
     }
 
@@ -182,7 +181,7 @@ final class RunningReplica implements FormationEffect.Host {
 
     @Override
     public void publish(Presence presence) {
-        port.publish(presence, files.identity(), tasks);
+        port.publish(presence, files.identity());
     }
 
     @Override
@@ -194,10 +193,14 @@ final class RunningReplica implements FormationEffect.Host {
 
     private Round checkPlace(Round round) {
         Run present = run;
-        boolean isQuorate = present != null && present.manager.isQuorate();
+        boolean isQuorate = present != null && isQuorate(present.node.parts().runtime());
         if (!isClosing)
             place.after(round, port.seedAddresses(), port.presence(), isQuorate).ifPresent(this::fail);
         return round;
+    }
+
+    private static boolean isQuorate(NodeRuntime node) {
+        return !node.hasStopped() && node.membership().quorum().isQuorate();
     }
 
     @Override
@@ -328,33 +331,23 @@ final class RunningReplica implements FormationEffect.Host {
         StoredNode stored = files.read();
         NodeSettings own = stored.settings(1).withAddresses(table);
         try {
-            ReplicaNode node = new ReplicaNode(
-                    files.environment(),
-                    stored,
-                    builder.apply(own),
-                    new ReplicaNode.Surroundings(
-                            settings.size(),
-                            port.service(),
-                            files::isFormed,
-                            this::renew,
-                            this::awaitEnd,
-                            this::counters));
-            EmbeddedClusterManager manager = node.start();
-            if (!adopt(node, manager)) node.parts().close();
+            NodeParts parts = builder.apply(own);
+            FormedMode mode = new FormedMode(parts, settings.size(), files, port, tasks, ended);
+            if (!adopt(ManagedNode.start(files.environment(), stored.name(), parts, mode), mode)) parts.close();
         } finally {
             own.wipeKey();
         }
     }
 
-    private synchronized boolean adopt(ReplicaNode node, EmbeddedClusterManager manager) {
+    private synchronized boolean adopt(ManagedNode node, FormedMode mode) {
         if (isReleased) return false;
-        Run started = new Run(node, manager, NodeObserver.of(node, this::report));
+        Run started = new Run(node, mode, NodeObserver.of(node, mode, this::report));
         run = started;
-        var unused = manager.whenClosed().whenComplete((done, failed) -> stopped(started, failed));
+        var unused = node.parts().runtime().whenClosed().whenComplete((done, failed) -> stopped(started, failed));
         return true;
     }
 
-    /** A node that formation has not stopped itself ends the replica, unless it was removed. */
+    /** A node that formation has not stopped itself ends the instance, unless it was removed. */
     @SuppressWarnings("ReferenceEquality")
     private synchronized void stopped(Run which, @Nullable Throwable failed) {
         if (run != which) return;
@@ -364,16 +357,6 @@ final class RunningReplica implements FormationEffect.Host {
             fail(new ClusterException(Code.INTERNAL_ERROR, "the node has failed: " + failed, failed));
         else if (why.code() == Code.REMOVED) report(new FormationInput.Removed());
         else fail(why);
-    }
-
-    private boolean renew() {
-        return files.renew(port.lastMet());
-    }
-
-    private Map<String, Long> counters() {
-        Map<String, Long> all = new TreeMap<>(port.counters());
-        all.put("formation.clusters", (long) clusters);
-        return all;
     }
 
     private void inNode(Task task, Consumer<Run> work) {
@@ -387,18 +370,18 @@ final class RunningReplica implements FormationEffect.Host {
 
     @Override
     public void putBound(NodeId node) {
-        inNode(Task.PUT, present -> present.node.putBound(node));
+        inNode(Task.PUT, present -> present.mode.putBound(node));
     }
 
     @Override
     public void putOutcome(Outcome outcome) {
-        inNode(Task.PUT, present -> present.node.putOutcome(outcome));
+        inNode(Task.PUT, present -> present.mode.putOutcome(outcome));
     }
 
     @Override
     public void remove(ListedNode node, int floor, String reason) {
         inNode(Task.REMOVE, present -> {
-            present.node.remove(node, floor);
+            present.mode.remove(present.node, node, floor);
             LOG.info("node {}: removed node {}: {}", settings.name(), node.name(), reason);
             boolean unused = present.observer.reportRoster();
         });
@@ -406,7 +389,7 @@ final class RunningReplica implements FormationEffect.Host {
 
     @Override
     public void leave(int floor) {
-        inNode(Task.LEAVE, present -> present.node.leave(floor));
+        inNode(Task.LEAVE, present -> present.mode.leave(present.node, floor));
     }
 
     // results
@@ -421,13 +404,14 @@ final class RunningReplica implements FormationEffect.Host {
     public void formed() {
         Run present = run;
         if (present == null) throw new IllegalStateException("formed without a node");
-        var runtime = present.node.parts().runtime();
-        formed.complete(present.manager.endedBy(this::close, () -> NodeFuture.of(ended, runtime::inCallback)));
+        NodeParts parts = present.node.parts();
+        formed.complete(new EmbeddedClusterManager(
+                parts, present.node.admin(), this::close, () -> NodeFuture.of(ended, parts.runtime()::inCallback)));
     }
 
     @Override
     public void clusters(int count, String error) {
-        clusters = count;
+        port.setClusters(count);
         if (!error.isEmpty()) LOG.error("node {}: {}", settings.name(), error);
     }
 

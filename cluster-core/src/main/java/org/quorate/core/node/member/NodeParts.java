@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.time.Clock;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public record NodeParts(NodeRuntime runtime, StoreService store, StreamService s
     }
 
     /** Stops the holders of locks and frees their locks, while the node stays in the ring. Not in a callback. */
-    void giveBackLocks() {
+    public void giveBackLocks() {
         if (runtime.state() != NodeState.MEMBER) return;
         try {
             stopHolders();

@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import static java.util.Objects.requireNonNull;
 
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ClusterConfig;
 import org.quorate.ClusterException;
@@ -37,18 +38,24 @@ import org.quorate.core.join.auth.ClusterSecret;
 import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.wire.JoinConnection;
 import org.quorate.core.lease.LeaseSettings;
+import org.quorate.core.node.member.EmbeddedClusterManager;
+import org.quorate.core.node.member.FirstData;
+import org.quorate.core.node.member.NodeEnvironment;
+import org.quorate.core.node.member.NodeParts;
+import org.quorate.core.node.member.StoredNode;
 import org.quorate.core.runtime.RuntimeOptions;
 import org.quorate.core.store.lease.LeaseTimes;
 import org.quorate.core.system.FileProblem;
 import org.quorate.core.system.Futures;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a node by formation: opens the replica's directory and port, and waits for its cluster. Used once. */
-final class ReplicaStart {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaStart.class);
+/** One attempt to start by formation: opens the instance's directory and ports, and waits for its cluster. */
+public final class FormedStart {
+    private static final Logger LOG = LoggerFactory.getLogger(FormedStart.class);
     private static final long PERIOD_MILLIS = 50;
 
     private final Formation formation;
@@ -61,8 +68,8 @@ final class ReplicaStart {
 
     private record Taken(OwnPlace place, JoinPort port, InetSocketAddress link) {}
 
-    /** A directory that {@code isTemporary} is deleted when the replica ends. The secret is hashed {@code iterations} times. */
-    ReplicaStart(
+    /** A directory that {@code isTemporary} is deleted when the instance ends. */
+    private FormedStart(
             Formation formation,
             NodeEnvironment environment,
             boolean isTemporary,
@@ -78,7 +85,38 @@ final class ReplicaStart {
         this.dataDir = environment.directory().path();
     }
 
-    static Path temporaryDirectory() {
+    /**
+     * Returns the node when it is a member of a formed cluster, after as many attempts as that takes. Blocks.
+     *
+     * @param dataDir empty for a temporary directory
+     * @param iterations how often the secret is hashed
+     */
+    public static EmbeddedClusterManager run(
+            Formation formation,
+            FormationWait wait,
+            Optional<Path> dataDir,
+            Function<Path, NodeEnvironment> environmentIn,
+            RuntimeOptions options,
+            LeaseSettings leases,
+            int iterations) {
+        while (true) {
+            NodeEnvironment environment = environmentIn.apply(dataDir.orElseGet(FormedStart::temporaryDirectory));
+            EmbeddedClusterManager node = new FormedStart(
+                            formation, environment, dataDir.isEmpty(), options, leases, iterations)
+                    .attempt(wait)
+                    .orElse(null);
+            if (node == null) continue;
+            try {
+                if (!node.hadData()) FirstData.await(node, FirstData.USUAL, FirstData.USUAL);
+                return node;
+            } catch (ClusterException ended) {
+                // The application has not seen the node, so the instance goes on as an empty one.
+                if (ended.code() != Code.REMOVED) throw ended;
+            }
+        }
+    }
+
+    private static Path temporaryDirectory() {
         try {
             return Files.createTempDirectory("quorate-");
         } catch (IOException failed) {
@@ -91,19 +129,15 @@ final class ReplicaStart {
         }
     }
 
-    /**
-     * Returns the node when it is a member of a formed cluster. Blocks.
-     *
-     * @return empty if the replica has to start again with another address or name
-     */
-    Optional<EmbeddedClusterManager> run(ReplicaWait wait) {
-        RunningReplica replica = open(wait);
-        PlaceCheck place = replica.place();
-        boolean done = false;
-        try {
-            while (!OwnThread.await(replica.whenFormed(), PERIOD_MILLIS)) wait.goOn(replica.reason());
-            EmbeddedClusterManager node = Futures.await(replica.whenFormed(), Duration.ZERO);
-            done = true;
+    /** Returns empty if the instance has to start again with another address or name. */
+    private Optional<EmbeddedClusterManager> attempt(FormationWait wait) {
+        FormationHost host = open(wait);
+        PlaceCheck place = host.place();
+        try (Resources starting = new Resources()) {
+            starting.add(host::close);
+            while (!OwnThread.await(host.whenFormed(), PERIOD_MILLIS)) wait.goOn(host.reason());
+            EmbeddedClusterManager node = Futures.await(host.whenFormed(), Duration.ZERO);
+            starting.keep();
             return Optional.of(node);
         } catch (ClusterException ended) {
             if (!place.hasObjected() || ended.code() != Code.ADDRESS_NOT_LOCAL) throw ended;
@@ -112,24 +146,20 @@ final class ReplicaStart {
             wait.needsDistinctName |= place.needsDistinctName();
             wait.goOn(why);
             return Optional.empty();
-        } finally {
-            if (!done) replica.close();
         }
     }
 
-    private RunningReplica open(ReplicaWait wait) {
-        FormationDirectory directory = null;
-        ClusterSecret secret = null;
-        Taken taken = null;
-        boolean done = false;
-        try {
-            directory = FormationDirectory.open(environment.directory(), isTemporary);
-            secret = secret();
+    private FormationHost open(FormationWait wait) {
+        try (Resources opened = new Resources()) {
+            FormationDirectory directory = opened.add(FormationDirectory.open(environment.directory(), isTemporary));
+            ClusterSecret secret = opened.add(secret());
             if (directory.phase() == FormationPhase.EMPTY) secret.prepare();
             OwnThread.start("cluster-warm-up", JoinConnection::warmUp);
             Optional<String> formerName = recover(directory);
             Optional<ReplicaMemory> former = directory.memory();
-            taken = take(awaitPlaces(former.map(ReplicaMemory::joinPort).orElse(0), wait));
+            Taken taken = take(awaitPlaces(former.map(ReplicaMemory::joinPort).orElse(0), wait));
+            opened.add(taken.port());
+            Tasks tasks = opened.add(Tasks.start("cluster"));
             OwnPlace place = taken.place();
             String distinctName = place.distinctName(environment.host());
             boolean isDerived = formerName.isEmpty() && environment.nodeName().isEmpty();
@@ -145,27 +175,26 @@ final class ReplicaStart {
                     former.map(ReplicaMemory::abandoned).orElse(List.of()),
                     former.map(ReplicaMemory::addresses).orElse(Map.of()));
             if (!former.equals(Optional.of(memory))) directory.remember(memory);
-            RunningReplica replica = new RunningReplica(
+            FormationHost host = new FormationHost(
+                    tasks,
                     settings(name, new InetSocketAddress(place.address(), port), taken.link()),
-                    new ReplicaFiles(directory, memory, environment.named(name), formation.clusterName()),
-                    new ReplicaPort(formation, taken.port(), secret, environment.host()),
+                    new FormationFiles(directory, memory, environment.named(name), formation.clusterName()),
+                    new Inquiries(formation, taken.port(), secret, environment.host(), tasks),
                     new PlaceCheck(place, environment.host(), mayMove, isDerived && !name.equals(distinctName)),
                     own -> NodeParts.build(
                             own.withJoinPorts(joinPorts()),
                             options,
                             leases,
                             environment.directory().clock()));
-            replica.begin();
-            done = true;
-            return replica;
+            host.begin();
+            opened.keep();
+            return host;
         } catch (IOException failed) {
             throw FileProblem.unusable(dataDir, failed);
-        } finally {
-            if (!done) Resources.closeQuietly(taken == null ? null : taken.port(), secret, directory);
         }
     }
 
-    /** The saved form comes first: replicas with the same file have that one, whatever their release. */
+    /** The saved form comes first: instances with the same file have that one, whatever their release. */
     private ClusterSecret secret() {
         List<char[]> all = new ArrayList<>();
         try {
@@ -189,7 +218,7 @@ final class ReplicaStart {
     private Optional<String> recover(FormationDirectory directory) throws IOException {
         FileFormat.check(
                 dataDir, List.of(NodeFiles.ROSTER, NodeFiles.JOIN_PENDING, NodeFiles.JOIN_MEMBERS, NodeFiles.JOIN_KEY));
-        if (!ReplicaFiles.settle(directory, environment, (step, message) -> LOG.warn("{}: {}", dataDir, message)))
+        if (!FormationFiles.settle(directory, environment, (step, message) -> LOG.warn("{}: {}", dataDir, message)))
             return Optional.empty();
         StoredNode stored = StoredNode.read(environment.directory(), environment.host());
         environment.checkName(stored.name());
@@ -207,7 +236,7 @@ final class ReplicaStart {
         return Optional.of(stored.name());
     }
 
-    /** No operator prepares a replica. Its key stays the same. */
+    /** No operator prepares an instance. Its key stays the same. */
     private void renewCertificate() {
         try {
             var unused = CertificateUpdate.run(environment.directory(), false, environment.host());
@@ -216,15 +245,15 @@ final class ReplicaStart {
         }
     }
 
-    /** Replicas on one host may have consecutive seeds. The link of one then has the number of the next one's seed. */
+    /** Instances on one host may have consecutive seeds. The link of one then has the number of the next one's seed. */
     private Set<Integer> joinPorts() {
         Set<Integer> ports = new HashSet<>(Set.of(environment.joinPort()));
         formation.seeds().forEach(seed -> ports.add(seed.port()));
         return ports;
     }
 
-    /** Waits for a record or a route, if the replica cannot tell its address without one. */
-    private List<OwnPlace> awaitPlaces(int formerPort, ReplicaWait wait) {
+    /** Waits for a record or a route, if the instance cannot tell its address without one. */
+    private List<OwnPlace> awaitPlaces(int formerPort, FormationWait wait) {
         for (String logged = ""; ; ) {
             try {
                 return places(formerPort);
@@ -254,13 +283,13 @@ final class ReplicaStart {
     private Taken take(List<OwnPlace> places) {
         @Nullable ClusterException busy = null;
         for (OwnPlace place : places) {
-            JoinPort port = null;
-            try {
-                port = JoinPort.bind("join", place.bind());
-                return new Taken(
+            try (Resources opened = new Resources()) {
+                JoinPort port = opened.add(JoinPort.bind("join", place.bind()));
+                Taken taken = new Taken(
                         place, port, free(place.linkBeside(port.address().getPort())));
+                opened.keep();
+                return taken;
             } catch (ClusterException refused) {
-                Resources.closeQuietly(port);
                 if (refused.code() != Code.PORT_BUSY || places.size() == 1) throw refused;
                 busy = refused;
             }

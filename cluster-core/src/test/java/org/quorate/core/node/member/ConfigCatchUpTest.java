@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,6 +46,7 @@ import org.quorate.core.join.server.JoinPort;
 import org.quorate.core.join.server.MemberService;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Fingerprint;
+import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.system.SharedTasks;
 import org.quorate.core.system.SystemHost;
 

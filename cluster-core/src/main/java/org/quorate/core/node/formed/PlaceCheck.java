@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import java.net.InetAddress;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.quorate.core.join.inquiry.Answer;
 import org.quorate.core.join.inquiry.Round;
 import org.quorate.core.join.wire.Presence;
 
-/** Notices after each round if the address or the name that a replica has chosen no longer fits. Thread-safe. */
+/** Notices after each round if the address or the name that an instance has chosen no longer fits. Thread-safe. */
 final class PlaceCheck {
     private final OwnPlace place;
     private final LocalHost host;
@@ -32,14 +32,13 @@ final class PlaceCheck {
         this.mayRename = mayRename;
     }
 
-    /** Returns why the replica has to start again. One with quorum is evidently reached, whatever the seeds show. */
+    /** Returns why the instance has to start again. One with quorum is evidently reached, whatever the seeds show. */
     Optional<ClusterException> after(Round round, List<InetAddress> ofSeeds, Presence own, boolean isQuorate) {
         needsDistinctName |= mayRename && own.phase() == FormationPhase.EMPTY && hasNamesake(round, own);
-        Optional<String> why = needsDistinctName
-                ? Optional.of("another host has the name " + own.name() + ", so this one uses its whole host name")
-                : mayMove
-                        ? place.whyOutdated(isQuorate ? List.of() : ofSeeds, formerAddresses, host)
-                        : Optional.empty();
+        Optional<String> why = Optional.empty();
+        if (needsDistinctName)
+            why = Optional.of("another host has the name " + own.name() + ", so this one uses its whole host name");
+        else if (mayMove) why = place.whyOutdated(isQuorate ? List.of() : ofSeeds, formerAddresses, host);
         hasObjected |= why.isPresent();
         return why.map(text -> new ClusterException(
                 Code.ADDRESS_NOT_LOCAL, text + "; start the replica again", List.of(), true, null));

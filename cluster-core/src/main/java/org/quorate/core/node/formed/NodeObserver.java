@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -16,6 +16,7 @@ import org.quorate.core.formation.FormationRules;
 import org.quorate.core.formation.engine.FormationInput;
 import org.quorate.core.formation.engine.ListedNode;
 import org.quorate.core.formation.engine.NodeState;
+import org.quorate.core.node.member.ManagedNode;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.ServiceLoop;
@@ -28,7 +29,8 @@ final class NodeObserver implements AutoCloseable {
     private static final long LONGEST_MILLIS = 1000;
     private static final long WHEN_READY_MILLIS = 30_000;
 
-    private final ReplicaNode node;
+    private final ManagedNode node;
+    private final FormedMode mode;
     private final Consumer<FormationInput> engine;
     private final Semaphore events = new Semaphore(0);
     private final AtomicBoolean hasEvent = new AtomicBoolean();
@@ -40,8 +42,9 @@ final class NodeObserver implements AutoCloseable {
     private @Nullable NodeState state;
     private String configDigest = "";
 
-    private NodeObserver(ReplicaNode node, Consumer<FormationInput> engine) {
+    private NodeObserver(ManagedNode node, FormedMode mode, Consumer<FormationInput> engine) {
         this.node = node;
+        this.mode = mode;
         this.engine = engine;
         String name = OwnThread.name(node.parts().runtime().id(), "observer");
         this.thread = OwnThread.newThread(name, () -> {
@@ -52,8 +55,8 @@ final class NodeObserver implements AutoCloseable {
     }
 
     /** Begins with a node that has started. */
-    static NodeObserver of(ReplicaNode node, Consumer<FormationInput> engine) {
-        NodeObserver observer = new NodeObserver(node, engine);
+    static NodeObserver of(ManagedNode node, FormedMode mode, Consumer<FormationInput> engine) {
+        NodeObserver observer = new NodeObserver(node, mode, engine);
         NodeRuntime runtime = node.parts().runtime();
         Registration unusedListener = runtime.addListener(new ClusterListener() {
             @Override
@@ -67,7 +70,7 @@ final class NodeObserver implements AutoCloseable {
             }
         });
         ClusterStore store = node.parts().store().forCluster();
-        for (String path : List.of(ReplicaNode.TRIAL, ClusterStore.CLUSTER + "/roster.json")) {
+        for (String path : List.of(FormedMode.TRIAL, ClusterStore.CLUSTER + "/roster.json")) {
             Registration unused = store.watch(path, change -> observer.wake());
         }
         observer.thread.start();
@@ -86,7 +89,7 @@ final class NodeObserver implements AutoCloseable {
     }
 
     private synchronized boolean isOver() {
-        return isClosed || node.hasStopped();
+        return isClosed || node.parts().runtime().hasStopped();
     }
 
     private void look() throws InterruptedException {
@@ -96,7 +99,7 @@ final class NodeObserver implements AutoCloseable {
         NodeState now;
         try {
             hasChanged |= reportRoster();
-            now = node.state();
+            now = mode.state();
         } catch (ClusterException failed) {
             if (failed.code() != ClusterException.Code.CLOSED) throw failed;
             pauseMillis = FIRST_MILLIS; // its services stop before it leaves the ring
@@ -114,7 +117,7 @@ final class NodeObserver implements AutoCloseable {
     /** Returns whether the roster has changed. */
     boolean reportRoster() {
         synchronized (events) {
-            var config = node.config();
+            var config = node.changes().stored();
             if (config.digest().equals(configDigest)) return false;
             configDigest = config.digest();
             List<ListedNode> listed = FormationRules.listed(config);

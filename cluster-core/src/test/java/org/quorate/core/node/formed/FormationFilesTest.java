@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,14 +18,15 @@ import org.quorate.core.files.DataDirectory;
 import org.quorate.core.files.FormationDirectory;
 import org.quorate.core.files.ReplicaMemory;
 import org.quorate.core.formation.engine.FormationInput.Became;
+import org.quorate.core.node.member.NodeEnvironment;
 import org.quorate.core.system.SystemHost;
 
 /** The engine repeats a task that has failed, whatever that has left on the disk. */
-class ReplicaFilesTest {
+class FormationFilesTest {
     @TempDir
     Path dataDir;
 
-    private ReplicaFiles open() throws IOException {
+    private FormationFiles open() throws IOException {
         Clock clock = Clock.systemUTC();
         NodeEnvironment environment = new NodeEnvironment(
                 DataDirectory.at(dataDir, clock),
@@ -36,7 +37,7 @@ class ReplicaFilesTest {
                 List.of(),
                 Optional.empty(),
                 new SystemHost());
-        return new ReplicaFiles(
+        return new FormationFiles(
                 FormationDirectory.open(DataDirectory.at(dataDir, clock), false),
                 new ReplicaMemory(5404, List.of(), Map.of()),
                 environment,
@@ -45,7 +46,7 @@ class ReplicaFilesTest {
 
     @Test
     void aCreationThatWasCompleteIsNotRepeated() throws IOException {
-        try (ReplicaFiles files = open()) {
+        try (FormationFiles files = open()) {
             Became first = files.create();
 
             assertThat(files.create()).isEqualTo(first);
@@ -54,7 +55,7 @@ class ReplicaFilesTest {
 
     @Test
     void remainsOfAnEarlierAttemptAreNotInTheWay() throws IOException {
-        try (ReplicaFiles files = open()) {
+        try (FormationFiles files = open()) {
             Files.writeString(dataDir.resolve("node.pem"), "remains");
 
             assertThat(files.create().identity().phase()).isEqualTo(FormationPhase.TRIAL);

@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -6,8 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.quorate.ChangeOptions;
 import org.quorate.ChangeReport;
@@ -26,15 +25,23 @@ import org.quorate.core.formation.FormationRules;
 import org.quorate.core.formation.engine.ListedNode;
 import org.quorate.core.formation.engine.NodeState;
 import org.quorate.core.formation.engine.Outcome;
-import org.quorate.core.join.server.FormationService;
 import org.quorate.core.join.server.JoinMember;
+import org.quorate.core.node.member.ClusterMode;
+import org.quorate.core.node.member.ManagedNode;
+import org.quorate.core.node.member.NodeParts;
 import org.quorate.core.reconfig.ChangeRules;
 import org.quorate.core.system.Futures;
+import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
 
-/** One run of a replica's node, and what formation does in its cluster. Methods block. Thread-safe. */
-final class ReplicaNode implements FormedMember {
+/** A cluster made by formation, as one run of the node sees it. Methods block. Thread-safe. */
+final class FormedMode implements ClusterMode {
     /** Where the nodes on trial record their progress. */
     static final String TRIAL = ClusterStore.CLUSTER + "/formation";
+
+    /** The engine's 20 s to leave, and the time to stop. */
+    static final long CLOSE_MILLIS = 35_000;
 
     private static final String BOUND = TRIAL + "/bound/";
     private static final String OUTCOME = TRIAL + "/outcome";
@@ -45,47 +52,21 @@ final class ReplicaNode implements FormedMember {
 
     private final NodeParts parts;
     private final ClusterStore store;
-    private final NodeMaintenance maintenance;
     private final FormationRules rules;
-    private final Surroundings replica;
+    private final FormationFiles files;
+    private final Inquiries inquiries;
+    private final Tasks tasks;
+    private final Future<?> released;
 
-    /**
-     * What outlasts a node.
-     *
-     * @param isFormed whether the phase on the disk is {@code FORMED}
-     * @param renew see {@link FormedMember#renew}
-     */
-    record Surroundings(
-            int size,
-            FormationService port,
-            BooleanSupplier isFormed,
-            BooleanSupplier renew,
-            Runnable awaitEnd,
-            Supplier<Map<String, Long>> counters) {}
-
-    ReplicaNode(NodeEnvironment environment, StoredNode stored, NodeParts parts, Surroundings replica) {
+    /** {@code released} completes when the instance has ended. */
+    FormedMode(NodeParts parts, int size, FormationFiles files, Inquiries inquiries, Tasks tasks, Future<?> released) {
         this.parts = parts;
-        this.replica = replica;
         this.store = parts.store().forCluster().withTimeout(STORE);
-        this.rules = new FormationRules(replica.size(), this::state);
-        this.maintenance = new NodeMaintenance(environment, stored, parts, Optional.of(this));
-    }
-
-    /** Starts the node; see {@link EmbeddedClusterManager#start}. */
-    EmbeddedClusterManager start() {
-        return EmbeddedClusterManager.start(parts, Optional.of(maintenance));
-    }
-
-    NodeParts parts() {
-        return parts;
-    }
-
-    boolean hasStopped() {
-        return parts.runtime().hasStopped();
-    }
-
-    StoredConfig config() {
-        return maintenance.services().changes().stored();
+        this.rules = new FormationRules(size, this::state);
+        this.files = files;
+        this.inquiries = inquiries;
+        this.tasks = tasks;
+        this.released = released;
     }
 
     /** Returns the state of the node, which has started. */
@@ -106,7 +87,7 @@ final class ReplicaNode implements FormedMember {
 
     /** A store that an operator has created anew has no outcome, although its cluster is formed. */
     private Outcome outcome(StoreSnapshot known) {
-        if (replica.isFormed().getAsBoolean()) return Outcome.FORMED;
+        if (files.isFormed()) return Outcome.FORMED;
         return known.get(OUTCOME)
                 .map(StoreEntry::text)
                 .map(text -> text.equals(FORMED) ? Outcome.FORMED : Outcome.ABANDONED)
@@ -133,29 +114,23 @@ final class ReplicaNode implements FormedMember {
     }
 
     /** Removes an absent node, unless another machine has taken its place. */
-    void remove(ListedNode node, int floor) {
+    void remove(ManagedNode own, ListedNode node, int floor) {
         rules.setFloor(floor);
-        StoredConfig before = config();
+        StoredConfig before = own.changes().stored();
         if (!FormationRules.listed(before).contains(node))
             throw new ClusterException(Code.CONFLICT, "the entry of node " + node.name() + " has changed");
-        ChangeReport unused = await(
-                maintenance.services().changes().removeAbsent(node.id().value(), CHANGE.ifVersion(before.version())));
+        ChangeReport unused = await(own.changes().removeAbsent(node.id().value(), CHANGE.ifVersion(before.version())));
     }
 
     /** Lets the others remove this node, which goes on running. */
-    void leave(int floor) {
+    void leave(ManagedNode own, int floor) {
         rules.setFloor(floor);
-        ChangeReport unused = await(maintenance.withdraw(CHANGE));
-    }
-
-    /** See {@link NodeMaintenance#departure}. */
-    CompletableFuture<Void> departure() {
-        return maintenance.departure();
+        ChangeReport unused = await(own.withdraw(CHANGE));
     }
 
     @Override
-    public void awaitEnd() {
-        replica.awaitEnd().run();
+    public Tasks openTasks() {
+        return tasks.part();
     }
 
     @Override
@@ -164,25 +139,56 @@ final class ReplicaNode implements FormedMember {
     }
 
     @Override
-    public FormationPhase phaseOfAdmitted() {
+    public Optional<FormationPhase> phaseOfAdmitted() {
         boolean isFormed =
                 outcome(store.snapshot()) == Outcome.FORMED || outcome(await(store.latest())) == Outcome.FORMED;
-        return isFormed ? FormationPhase.FORMED : FormationPhase.TRIAL;
+        return Optional.of(isFormed ? FormationPhase.FORMED : FormationPhase.TRIAL);
     }
 
     @Override
-    public AutoCloseable serve(JoinMember member) {
-        replica.port().serve(member);
-        return replica.port()::stopServing;
+    public void serve(JoinMember member, Tasks ofNode, Resources opened) {
+        inquiries.service().serve(member);
+        opened.add(inquiries.service()::stopServing);
     }
 
     @Override
-    public boolean renew() {
-        return replica.renew().getAsBoolean();
+    public void runWithoutServices(ClusterException why) {
+        throw why;
+    }
+
+    @Override
+    public void checkTakesCredentials(String what) {
+        throw FormationRules.refusal(what, "a replica joins by itself; start it with the same settings and secret");
+    }
+
+    @Override
+    public void checkTakesDevice() {
+        throw FormationRules.deviceRefusal();
+    }
+
+    /** The engine's rounds of inquiries are that search. */
+    @Override
+    public boolean searchesWhenAlone() {
+        return false;
+    }
+
+    @Override
+    public boolean catchUp() {
+        return files.renew(inquiries.lastMet());
+    }
+
+    @Override
+    public String adviceAfterRemoval() {
+        return "";
+    }
+
+    @Override
+    public void awaitRelease() {
+        boolean unused = OwnThread.await(released, CLOSE_MILLIS);
     }
 
     @Override
     public Map<String, Long> counters() {
-        return replica.counters().get();
+        return inquiries.counters();
     }
 }

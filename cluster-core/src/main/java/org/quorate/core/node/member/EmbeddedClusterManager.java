@@ -1,9 +1,8 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.quorate.ClusterAdmin;
@@ -31,6 +30,7 @@ import org.quorate.SingletonTask;
 import org.quorate.Streams;
 import org.quorate.View;
 import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.system.Resources;
 
 /** The node that an application holds: passes each call to one of its parts. Thread-safe. */
 public final class EmbeddedClusterManager implements ClusterManager {
@@ -41,7 +41,8 @@ public final class EmbeddedClusterManager implements ClusterManager {
     private final Runnable close;
     private final Supplier<CompletableFuture<Void>> whenClosed;
 
-    private EmbeddedClusterManager(
+    /** {@code close} and {@code whenClosed} are those of the owner of the parts, which may have more to release. */
+    public EmbeddedClusterManager(
             NodeParts parts, ClusterAdmin admin, Runnable close, Supplier<CompletableFuture<Void>> whenClosed) {
         this.close = close;
         this.whenClosed = whenClosed;
@@ -50,35 +51,27 @@ public final class EmbeddedClusterManager implements ClusterManager {
         this.admin = admin;
     }
 
+    /** Returns a node that has no other owner. */
+    public static EmbeddedClusterManager of(NodeParts parts, ClusterAdmin admin) {
+        return new EmbeddedClusterManager(parts, admin, parts::close, parts.runtime()::whenClosed);
+    }
+
     /**
-     * Starts a node and waits for its first view. Every node starts here.
+     * Starts a node with a fixed configuration, and waits for its first view.
      *
-     * @param maintenance empty for a node with a fixed configuration
      * @throws ClusterException if it cannot start; then it has released its resources
      */
-    static EmbeddedClusterManager start(NodeParts parts, Optional<NodeMaintenance> maintenance) {
-        boolean done = false;
-        try {
-            parts.start(maintenance.stream().toList());
-            maintenance.ifPresent(NodeMaintenance::begin);
+    public static EmbeddedClusterManager startFixed(NodeParts parts) {
+        try (Resources starting = new Resources()) {
+            var unused = starting.add(parts).start(List.of());
             parts.runtime().awaitFirstView();
-            maintenance.ifPresent(NodeMaintenance::beginCatchUp);
-            ClusterAdmin admin =
-                    maintenance.map(NodeMaintenance::admin).orElseGet(() -> NodeAdmin.fixed(parts.runtime()));
-            done = true;
-            return new EmbeddedClusterManager(parts, admin, parts::close, parts.runtime()::whenClosed);
-        } finally {
-            if (!done) parts.close();
+            starting.keep();
+            return of(parts, NodeAdmin.fixed(parts.runtime()));
         }
     }
 
-    /** Returns the same node with an owner that closes it, and that has more to release when it has stopped. */
-    EmbeddedClusterManager endedBy(Runnable ownersClose, Supplier<CompletableFuture<Void>> ownersEnd) {
-        return new EmbeddedClusterManager(parts, admin, ownersClose, ownersEnd);
-    }
-
     /** Whether its replica of the store had data at the start. */
-    boolean hadData() {
+    public boolean hadData() {
         return parts.store().hadData();
     }
 

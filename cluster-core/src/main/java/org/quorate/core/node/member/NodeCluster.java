@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.time.Duration;
 import java.util.List;

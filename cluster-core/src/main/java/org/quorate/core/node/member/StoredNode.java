@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.io.IOException;
 import java.util.List;
@@ -24,23 +24,23 @@ import org.quorate.core.runtime.NodeSettings;
  * @param config the same as a configuration
  * @param self id of this node
  */
-record StoredNode(DataDirectory directory, CorosyncConf conf, ClusterConfig config, NodeId self) {
+public record StoredNode(DataDirectory directory, CorosyncConf conf, ClusterConfig config, NodeId self) {
     /** Reads the directory. Throws a {@link org.quorate.ClusterException} if it is incomplete. Blocks. */
-    static StoredNode read(DataDirectory directory, LocalHost host) {
+    public static StoredNode read(DataDirectory directory, LocalHost host) {
         CorosyncConf conf = directory.readWhole();
         return new StoredNode(directory, conf, conf.toClusterConfig(), directory.self(conf, host));
     }
 
-    NodeConfig entry() {
+    public NodeConfig entry() {
         return config.node(self).orElseThrow();
     }
 
-    String name() {
+    public String name() {
         return entry().name();
     }
 
     /** Returns problems that do not prevent the start, one message each. */
-    List<String> warnings() {
+    public List<String> warnings() {
         return Stream.concat(conf.warnings().stream(), directory.certificates().warnings(directory.clock()).stream())
                 .toList();
     }
@@ -61,7 +61,7 @@ record StoredNode(DataDirectory directory, CorosyncConf conf, ClusterConfig conf
      *
      * @param requestedVotes of a node that has joined just now and has no roster yet; otherwise 0
      */
-    NodeSettings settings(int requestedVotes) {
+    public NodeSettings settings(int requestedVotes) {
         return new NodeSettings(
                 config,
                 self,

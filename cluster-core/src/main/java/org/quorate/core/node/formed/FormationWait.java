@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -13,9 +13,9 @@ import org.quorate.internal.Durations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The application's wait for its replica, through all attempts to start it. Confined to the thread of the start. */
-final class ReplicaWait {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaWait.class);
+/** The application's wait for its instance, through all attempts to start it. Confined to the thread of the start. */
+public final class FormationWait {
+    private static final Logger LOG = LoggerFactory.getLogger(FormationWait.class);
 
     /** Whether an attempt has met another host with the usual name. */
     boolean needsDistinctName;
@@ -27,7 +27,8 @@ final class ReplicaWait {
     private final long beganNanos = System.nanoTime();
     private String reported = "";
 
-    ReplicaWait(Formation formation, LocalHost host, Consumer<Progress> progress, BooleanSupplier isCancelled) {
+    public FormationWait(
+            Formation formation, LocalHost host, Consumer<Progress> progress, BooleanSupplier isCancelled) {
         this.formation = formation;
         this.progress = progress.andThen(formation.progress());
         this.isCancelled = isCancelled;
@@ -37,7 +38,7 @@ final class ReplicaWait {
     }
 
     /** Reports a new reason, which may be empty at first. Throws if the start is cancelled or its time has run out. */
-    void goOn(String reason) {
+    public void goOn(String reason) {
         if (isCancelled.getAsBoolean()) throw new ClusterException(Code.CLOSED, "the start was cancelled");
         String why =
                 (reason.isEmpty() ? "the first search has no result yet; on a busy machine, allow more time" : reason)

@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.io.IOException;
 import java.nio.file.Path;

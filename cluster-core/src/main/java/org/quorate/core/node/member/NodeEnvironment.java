@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.quorate.core.join.client.JoinOptions;
  * @param joinAddress where joining machines connect; empty for the default address and port
  * @param host this host
  */
-record NodeEnvironment(
+public record NodeEnvironment(
         DataDirectory directory,
         String nodeName,
         OptionalInt nodeId,
@@ -39,15 +39,15 @@ record NodeEnvironment(
         Optional<JoinAddress> joinAddress,
         LocalHost host) {
     /** An address or host name and a TCP port; port 0 selects any free one. */
-    record JoinAddress(String host, int port) {}
+    public record JoinAddress(String host, int port) {}
 
     /** Returns a copy with another node name. */
-    NodeEnvironment named(String name) {
+    public NodeEnvironment named(String name) {
         return new NodeEnvironment(directory, name, nodeId, votes, tokenCoefficientMillis, links, joinAddress, host);
     }
 
     /** Returns options for a cluster with this node as its only member. */
-    CreateOptions newCluster(String clusterName) {
+    public CreateOptions newCluster(String clusterName) {
         CreateOptions options = CreateOptions.of(clusterName)
                 .withNodeName(nodeName)
                 .withTokenCoefficient(tokenCoefficientMillis)
@@ -58,7 +58,7 @@ record NodeEnvironment(
     }
 
     /** Returns options for joining a cluster. */
-    JoinOptions join(JoinRequest request) {
+    public JoinOptions join(JoinRequest request) {
         JoinOptions options = JoinOptions.of(request).withNodeName(nodeName).withPlace(nodeId, votes);
         for (Link link : links)
             options = options.withLink(link.number(), new LinkParameter(link.address(), link.priority()));
@@ -66,7 +66,7 @@ record NodeEnvironment(
     }
 
     /** Returns the address of the join port; unresolved if the host name is unknown. */
-    InetSocketAddress joinAddress(NodeConfig self) {
+    public InetSocketAddress joinAddress(NodeConfig self) {
         String address = joinAddress
                 .map(JoinAddress::host)
                 .orElseGet(() -> self.addresses().values().iterator().next());
@@ -77,22 +77,22 @@ record NodeEnvironment(
     }
 
     /** Returns the number of the join port; 0 for any free one. */
-    int joinPort() {
+    public int joinPort() {
         return joinAddress.map(JoinAddress::port).orElse(JoinRequest.DEFAULT_PORT);
     }
 
     /** Whether other members can be asked for newer configuration: this needs the join port's number. */
-    boolean canCatchUp() {
+    public boolean canCatchUp() {
         return joinPort() > 0;
     }
 
     /** Creates a client that asks the other members for newer configuration. */
-    ConfigCatchUp catchUp() {
+    public ConfigCatchUp catchUp() {
         return new ConfigCatchUp(directory, host, joinPort());
     }
 
     /** Checks that the directory's node {@code name} is the node that the application means. */
-    void checkName(String name) {
+    public void checkName(String name) {
         if (!nodeName.isEmpty() && !nodeName.equals(name))
             throw new ClusterException(
                     Code.CONFIGURATION_INVALID,

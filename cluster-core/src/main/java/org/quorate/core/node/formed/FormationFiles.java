@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import static java.util.Objects.requireNonNull;
 
@@ -27,17 +27,21 @@ import org.quorate.core.join.client.JoinListener;
 import org.quorate.core.join.client.JoinOptions;
 import org.quorate.core.join.client.JoinResult;
 import org.quorate.core.join.wire.Presence;
+import org.quorate.core.node.member.ConfigCatchUp;
+import org.quorate.core.node.member.JoinClients;
+import org.quorate.core.node.member.NodeEnvironment;
+import org.quorate.core.node.member.StoredNode;
 import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.pki.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a replica's directory that of a node, and empty again. Methods block. The engine of formation keeps those that
+ * Makes an instance's directory that of a node, and empty again. Methods block. The engine of formation keeps those that
  * change the same files from overlapping.
  */
-final class ReplicaFiles implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFiles.class);
+final class FormationFiles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FormationFiles.class);
 
     private final FormationDirectory directory;
     private final NodeEnvironment environment;
@@ -50,7 +54,8 @@ final class ReplicaFiles implements AutoCloseable {
     private volatile boolean isFormed;
 
     /** Takes over the directory. {@code environment} has the node's name. */
-    ReplicaFiles(FormationDirectory directory, ReplicaMemory memory, NodeEnvironment environment, String clusterName) {
+    FormationFiles(
+            FormationDirectory directory, ReplicaMemory memory, NodeEnvironment environment, String clusterName) {
         this.directory = directory;
         this.memory = memory;
         this.environment = environment;

@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.util.Optional;
 import org.quorate.ClusterConfig;
@@ -12,13 +12,13 @@ import org.quorate.internal.Services;
 import org.quorate.spi.LinkTransport;
 
 /** Creates clients that join a cluster and probe the links with the transport. */
-final class JoinClients {
+public final class JoinClients {
     private static final String TRANSPORT = "knet";
 
     private JoinClients() {}
 
     /** Creates a client for the data directory of {@code environment}. */
-    static JoinClient create(NodeEnvironment environment, JoinListener listener) {
+    public static JoinClient create(NodeEnvironment environment, JoinListener listener) {
         return new JoinClient(
                 environment.directory(), new JoinerHost(environment.host(), probe(), JoinTimes.USUAL, listener));
     }
@@ -32,7 +32,7 @@ final class JoinClients {
     }
 
     /** Returns advice for a cluster of two nodes without two-node mode or a quorum device; otherwise empty. */
-    static Optional<String> twoNodeAdvice(ClusterConfig config) {
+    public static Optional<String> twoNodeAdvice(ClusterConfig config) {
         boolean two = config.nodes().size() == 2;
         boolean arranged = "1".equals(config.quorumOptions().get("two_node"))
                 || config.quorumOptions().keySet().stream().anyMatch(key -> key.startsWith("device."));

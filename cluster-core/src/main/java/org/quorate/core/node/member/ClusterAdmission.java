@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,6 +27,7 @@ import org.quorate.core.join.server.JoinerKey;
 import org.quorate.core.join.wire.Applicant;
 import org.quorate.core.pki.Pem;
 import org.quorate.core.reconfig.ChangeService;
+import org.quorate.core.store.tree.Outcome;
 import org.quorate.core.system.Futures;
 
 /** Admits joining nodes by changing the cluster's configuration. */

@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * can no longer communicate in the ring. It asks the members that it knows over TLS, authenticated by its certificate,
  * and updates its data directory. A node that has not started since it joined uses the members listed at that time.
  */
-final class ConfigCatchUp {
+public final class ConfigCatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigCatchUp.class);
     /** Short, so that hosts that are off do not delay a cold start. */
     private static final Duration CONNECT = Duration.ofMillis(700);
@@ -62,7 +62,7 @@ final class ConfigCatchUp {
      * @return whether the data directory was updated; false if no member replied
      * @throws ClusterException with {@link Code#REMOVED} if this node was removed from the cluster
      */
-    boolean renew() {
+    public boolean renew() {
         try {
             if (!directory.certificates().exist()) return false;
             List<MemberAddress> members = members(directory.config().read());
@@ -81,7 +81,7 @@ final class ConfigCatchUp {
     }
 
     /**
-     * Asks replicas that have proved themselves in an inquiry, and stores the newest configuration. Ignores those of
+     * Asks instances that have proved themselves in an inquiry, and stores the newest configuration. Ignores those of
      * other clusters and those that this node knows to be removed. One with a writable store is up to date, so those are
      * asked first, and the first answer ends the search. Any other one may be outdated itself, so all of them are asked.
      * Asks nobody new after 4 s, and waits up to 3 s for each.
@@ -89,7 +89,7 @@ final class ConfigCatchUp {
      * @return whether the data directory was updated
      * @throws ClusterException with {@link Code#REMOVED} if this node was removed from the cluster
      */
-    boolean renew(List<Presence> replicas) {
+    public boolean renew(List<Presence> replicas) {
 
         String cluster = Fingerprint.of(directory.certificates().authority());
         Set<String> asked = new HashSet<>(
@@ -129,7 +129,7 @@ final class ConfigCatchUp {
     }
 
     /** Returns what to do when the other members have removed the node in {@code directory}. */
-    static String removedAdvice(DataDirectory directory) {
+    public static String removedAdvice(DataDirectory directory) {
         return "; join again with force, which moves its files to a backup, or delete the directory " + directory;
     }
 

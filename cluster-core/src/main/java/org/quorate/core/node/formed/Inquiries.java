@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.formed;
 
 import static java.util.Objects.requireNonNull;
 
@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +29,26 @@ import org.quorate.core.system.OwnThread;
 import org.quorate.core.system.Resources;
 import org.quorate.core.system.Tasks;
 
-/** A replica's side of all inquiries: its join port, its rounds, and what it shows in both. Thread-safe. */
-final class ReplicaPort implements Replica, AutoCloseable {
+/** An instance's side of all inquiries: its join port, its rounds, and what it shows in both. Thread-safe. */
+final class Inquiries implements Replica, AutoCloseable {
     private final JoinPort bound;
     private final ClusterSecret secret;
     private final Inquirer inquirer;
-    /** The replicas that were met last, by key, the oldest first. */
+    private final Tasks tasks;
+    /** The instances that were met last, by key, the oldest first. */
     private final Map<String, Presence> met = new LinkedHashMap<>(); // guarded by itself
 
     private volatile Predicate<String> roster = key -> false;
     private volatile Consumer<FormationInput> engine = input -> {};
     private volatile @Nullable Face face;
+    private volatile int clusters;
     private final FormationService service;
 
     private record Face(Presence presence, Identity identity) {}
 
     /** Takes over the port and the secret. */
-    ReplicaPort(Formation formation, JoinPort bound, ClusterSecret secret, LocalHost host) {
+    Inquiries(Formation formation, JoinPort bound, ClusterSecret secret, LocalHost host, Tasks tasks) {
+        this.tasks = tasks;
         this.bound = bound;
         this.secret = secret;
         this.service = new FormationService(secret, this, Inquirer.TIMEOUT);
@@ -58,7 +62,7 @@ final class ReplicaPort implements Replica, AutoCloseable {
     }
 
     /** The port answers from the first call on. Called by one thread. */
-    void publish(Presence presence, Identity identity, Tasks tasks) {
+    void publish(Presence presence, Identity identity) {
         boolean isFirst = face == null;
         face = new Face(presence, identity);
         if (isFirst) bound.open(service, tasks, OwnThread.numbered("cluster-formation-port"));
@@ -68,8 +72,15 @@ final class ReplicaPort implements Replica, AutoCloseable {
         return service;
     }
 
+    /** Sets the number of clusters that the inquiries have found. */
+    void setClusters(int count) {
+        clusters = count;
+    }
+
     Map<String, Long> counters() {
-        return bound.counters();
+        Map<String, Long> all = new TreeMap<>(bound.counters());
+        all.put("formation.clusters", (long) clusters);
+        return all;
     }
 
     ClusterSecret secret() {
@@ -98,7 +109,7 @@ final class ReplicaPort implements Replica, AutoCloseable {
         }
     }
 
-    /** Returns the replicas that were met last, the newest first. */
+    /** Returns the instances that were met last, the newest first. */
     List<Presence> lastMet() {
         synchronized (met) {
             List<Presence> all = new ArrayList<>(met.values());

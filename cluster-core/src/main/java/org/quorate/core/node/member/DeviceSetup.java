@@ -1,4 +1,4 @@
-package org.quorate.core.node;
+package org.quorate.core.node.member;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -16,19 +16,20 @@ import org.quorate.Registration;
 import org.quorate.core.config.ConfEdit;
 import org.quorate.core.files.DeviceCertificates;
 import org.quorate.core.join.client.ArbiterClient;
+import org.quorate.core.pki.Fingerprint;
 import org.quorate.core.runtime.NodeRuntime;
 import org.quorate.core.system.OwnThread;
 
 /** Sets a quorum device up: gets the cluster's certificate, changes the configuration, and waits for the first vote. */
 final class DeviceSetup {
     private final NodeRuntime node;
-    private final MemberServices services;
+    private final Services services;
     private final QuorumDeviceConfig device;
     private final ChangeOptions options;
     private final long deadlineNanos;
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
-    DeviceSetup(NodeRuntime node, MemberServices services, QuorumDeviceConfig device, ChangeOptions options) {
+    DeviceSetup(NodeRuntime node, Services services, QuorumDeviceConfig device, ChangeOptions options) {
         if (device.usesTls()
                 && device.token().isEmpty()
                 && device.certificates().isEmpty())
@@ -57,14 +58,15 @@ final class DeviceSetup {
     }
 
     private ArbiterClient arbiter() {
-        String owner = services.authority();
+        String owner =
+                Fingerprint.of(services.member().directory().certificates().authority());
         return new ArbiterClient(
                 device.host(),
                 device.setupPort(),
                 cluster(),
                 owner,
                 options.isForced(),
-                services.host(),
+                services.member().host(),
                 warnings::add);
     }
 

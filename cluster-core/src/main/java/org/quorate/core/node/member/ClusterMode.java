@@ -1,0 +1,48 @@
+package org.quorate.core.node.member;
+
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.ClusterException;
+import org.quorate.core.config.FormationPhase;
+import org.quorate.core.join.server.JoinMember;
+import org.quorate.core.reconfig.ChangeRules;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.Tasks;
+
+/** How a {@link ManagedNode} came into its cluster, and so how it lets others in and finds them. Thread-safe. */
+public interface ClusterMode {
+    /** Returns the tasks of the node, which closes them. */
+    Tasks openTasks();
+
+    ChangeRules rules();
+
+    /** Lets the join port serve {@code member} until {@code opened} is closed. */
+    void serve(JoinMember member, Tasks tasks, Resources opened);
+
+    /** Throws {@code why} unless the node can run without joins and changes. */
+    void runWithoutServices(ClusterException why);
+
+    /** Returns the phase for a node that has just been admitted, if the mode has phases. Blocks. */
+    Optional<FormationPhase> phaseOfAdmitted();
+
+    /** Throws if nodes of this cluster do not join with {@code what}, such as tokens. */
+    void checkTakesCredentials(String what);
+
+    /** Throws if the cluster cannot have a quorum device. */
+    void checkTakesDevice();
+
+    /** Whether the node has to look for a newer configuration while it is alone. */
+    boolean searchesWhenAlone();
+
+    /** Fetches a newer configuration from other members, and returns whether there was one. Blocks. */
+    boolean catchUp();
+
+    /** Returns what to append to the message that the node was removed. */
+    String adviceAfterRemoval();
+
+    /** Waits until the port and the directory are released, after the node has stopped. */
+    void awaitRelease();
+
+    /** Returns the counters of the join port. */
+    Map<String, Long> counters();
+}

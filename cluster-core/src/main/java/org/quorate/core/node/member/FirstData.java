@@ -1,0 +1,49 @@
+package org.quorate.core.node.member;
+
+import java.time.Duration;
+import org.quorate.ClusterException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The wait of a start for the data of the store. */
+public final class FirstData {
+    /** How long a start waits unless the application has chosen a time. */
+    public static final Duration USUAL = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(FirstData.class);
+
+    /** Short, because a member gives a new node its votes in a callback, which may be waiting for this start. */
+    private static final Duration FIRST_VOTES = Duration.ofSeconds(5);
+
+    private FirstData() {}
+
+    /**
+     * Waits until a node with an empty replica is quorate and then ready. Both times count from now. If the node stops
+     * meanwhile, closes it and throws the reason.
+     */
+    public static void await(EmbeddedClusterManager node, Duration forQuorum, Duration forData) {
+        long begin = System.nanoTime();
+        try {
+            if (!node.awaitQuorum(forQuorum))
+                LOG.warn(
+                        "node {} is not quorate after {} s, has no data of the store yet, and keeps trying to reach"
+                                + " the other nodes: {}",
+                        node.self(),
+                        forQuorum.toSeconds(),
+                        node.quorum().explanation().text());
+            else if (!node.runtime().awaitFirstData(forData.minusNanos(System.nanoTime() - begin)))
+                LOG.warn(
+                        "node {} may have no data of the store after {} s. {}",
+                        node.self(),
+                        forData.toSeconds(),
+                        node.readiness().message());
+            else if (!node.runtime().awaitFirstReadiness(FIRST_VOTES))
+                LOG.info("node {}: {}", node.self(), node.readiness().message());
+        } catch (ClusterException ended) {
+            node.close();
+            throw ended.getCause() instanceof ClusterException reason ? reason : ended;
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

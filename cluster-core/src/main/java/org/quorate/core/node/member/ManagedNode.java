@@ -1,0 +1,280 @@
+package org.quorate.core.node.member;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ChangeOptions;
+import org.quorate.ChangeReport;
+import org.quorate.ClusterAdmin;
+import org.quorate.ClusterException;
+import org.quorate.ClusterException.Code;
+import org.quorate.Quorum;
+import org.quorate.core.config.LocalHost;
+import org.quorate.core.files.DataDirectory;
+import org.quorate.core.join.auth.PasswordFile;
+import org.quorate.core.join.auth.TokenFile;
+import org.quorate.core.join.probe.ClusterProbes;
+import org.quorate.core.join.server.JoinMember;
+import org.quorate.core.reconfig.ChangeService;
+import org.quorate.core.runtime.NodeRuntime;
+import org.quorate.core.runtime.NodeService;
+import org.quorate.core.runtime.ProbingNode;
+import org.quorate.core.system.OwnThread;
+import org.quorate.core.system.Resources;
+import org.quorate.core.system.ServiceLoop;
+import org.quorate.core.system.Tasks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The life of a node with a data directory: it starts, accepts joining nodes, changes the configuration, catches up when
+ * that is outdated, and stops when it is closed, leaves or is removed. What depends on how the cluster came about is in
+ * its {@link ClusterMode}. Thread-safe.
+ */
+public final class ManagedNode implements NodeService {
+    private static final Logger LOG = LoggerFactory.getLogger(ManagedNode.class);
+    private static final Duration SEARCH_PERIOD = Duration.ofSeconds(5);
+    private static final Duration RETIREMENT = Duration.ofSeconds(3);
+
+    /** Short, because resolving a host name cannot be interrupted. */
+    private static final Duration END_OF_TASKS = Duration.ofSeconds(1);
+
+    private final NodeEnvironment environment;
+    private final String name;
+    private final NodeParts parts;
+    private final NodeRuntime runtime;
+    private final ClusterMode mode;
+    private final Tasks tasks;
+    private final Resources opened = new Resources();
+    private final NodeAdmin admin;
+    private volatile @Nullable Services services;
+    private volatile boolean closed;
+
+    private final Executor catchingUp;
+    private final ServiceLoop attempts; // confined to catchingUp
+    private final AtomicBoolean isCatchUpDue = new AtomicBoolean();
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    private final AtomicBoolean leaving = new AtomicBoolean();
+    private volatile CompletableFuture<Void> departure = CompletableFuture.completedFuture(null);
+
+    /** Why the other members removed this node; empty if they have not. */
+    private volatile String removal = "";
+
+    private ManagedNode(NodeEnvironment environment, String name, NodeParts parts, ClusterMode mode) {
+        this.environment = environment;
+        this.name = name;
+        this.parts = parts;
+        this.runtime = parts.runtime();
+        this.mode = mode;
+        this.admin = new NodeAdmin(this::services, this::leave, runtime);
+        this.attempts = new ServiceLoop("the configuration check of node " + name, () -> closed);
+        this.tasks = mode.openTasks();
+        this.catchingUp = tasks.serial(OwnThread.name(runtime.id(), "catch-up"), 1);
+    }
+
+    // start and stop
+
+    /**
+     * Starts {@code parts} and the services of a member, and waits for the first view.
+     *
+     * @throws ClusterException if the node cannot start; then it has released its resources
+     */
+    public static ManagedNode start(NodeEnvironment environment, String name, NodeParts parts, ClusterMode mode) {
+        try (Resources starting = new Resources()) {
+            starting.add(parts);
+            ManagedNode node = starting.add(new ManagedNode(environment, name, parts, mode));
+            parts.streams()
+                    .useRoster(environment.directory(), () -> node.changes().stored());
+            var unused = parts.start(List.of(node));
+            if (!parts.runtime().hasStopped()) node.openServices();
+            parts.runtime().awaitFirstView();
+            node.started.complete(null);
+            if (mode.searchesWhenAlone()) node.searchLater();
+            starting.keep();
+            return node;
+        }
+    }
+
+    private void openServices() {
+        DataDirectory directory = environment.directory();
+        LocalHost host = environment.host();
+        try (Resources opening = new Resources()) {
+            ChangeService changes = opening.add(new ChangeService(
+                    new NodeCluster(parts, mode.rules()),
+                    Optional.of(runtime.probes()).filter(ProbingNode::canProbe),
+                    directory,
+                    host,
+                    tasks,
+                    this::removed));
+            ClusterProbes probes =
+                    opening.add(new ClusterProbes(runtime::joinRequestGroup, runtime.id(), runtime.probes()));
+            JoinMember member = new JoinMember(
+                    directory,
+                    host,
+                    new ClusterAdmission(changes, runtime::status, host, mode::phaseOfAdmitted),
+                    Optional.of(probes),
+                    new PasswordFile(directory),
+                    new TokenFile(directory));
+            mode.serve(member, tasks, opening);
+            changes.publishRenewedCertificate();
+            services = new Services(changes, member, mode, tasks);
+            opened.add(opening.keep());
+        } catch (ClusterException refused) {
+            mode.runWithoutServices(refused);
+        }
+    }
+
+    /**
+     * The runtime calls this after it has closed the leases and the streams, and before the store. The join port closes
+     * first, so that no joining node waits for a change that this node no longer makes.
+     */
+    @Override
+    public void close() {
+        closed = true;
+        opened.close();
+        tasks.close();
+        boolean unused = tasks.awaitEnd(END_OF_TASKS);
+    }
+
+    // while it runs
+
+    public NodeParts parts() {
+        return parts;
+    }
+
+    public ClusterAdmin admin() {
+        return admin;
+    }
+
+    /** Throws a {@link ClusterException} if the node has stopped, or runs without its services. */
+    public ChangeService changes() {
+        return services().changes();
+    }
+
+    private Services services() {
+        if (closed) throw new ClusterException(Code.CLOSED, "node " + name + " has stopped");
+        Services present = services;
+        if (present != null) return present;
+        throw new ClusterException(
+                Code.REFUSED, "node " + name + " cannot change the configuration; see its log for the reason");
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return services == null ? Map.of() : mode.counters();
+    }
+
+    // a configuration that it has missed
+
+    @Override
+    public void outdated() {
+        if (isCatchUpDue.getAndSet(true)) return;
+        var unused = started.thenRunAsync(
+                () -> {
+                    isCatchUpDue.set(false);
+                    long unusedPause = attempts.attempt(this::catchUp);
+                },
+                catchingUp);
+    }
+
+    /** The other members may have started or become reachable after this node. */
+    private void searchLater() {
+        var unused = tasks.after(SEARCH_PERIOD, () -> {
+            searchLater();
+            if (isAlone()) outdated();
+        });
+    }
+
+    private boolean isAlone() {
+        if (runtime.hasStopped()) return false;
+        Quorum quorum = runtime.membership().quorum();
+        return runtime.membership().view().members().size() == 1
+                && !quorum.missing().isEmpty()
+                && !quorum.isQuorate();
+    }
+
+    private void catchUp() {
+        try {
+            if (mode.catchUp()) runtime.reloadHere();
+        } catch (ClusterException refused) {
+            if (refused.code() != Code.REMOVED) throw refused;
+            runtime.stop(refused);
+        }
+    }
+
+    // leaving the cluster
+
+    private CompletableFuture<ChangeReport> leave(ChangeOptions options) {
+        ChangeService changes = changes();
+        if (options.isDryRun()) return LeaveOperation.askOthers(runtime.membership(), changes, options);
+        if (!leaving.compareAndSet(false, true))
+            throw new ClusterException(Code.REFUSED, "node " + name + " is already leaving the cluster");
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        departure = over;
+        CompletableFuture<ChangeReport> left;
+        try {
+            left = new LeaveOperation(parts, name, environment, options, this::stay).begin(changes);
+        } catch (RuntimeException refused) {
+            left = CompletableFuture.failedFuture(refused);
+            stay();
+        }
+        CompletableFuture<ChangeReport> result = new CompletableFuture<>();
+        var unused = left.whenComplete((report, failure) -> {
+            over.complete(null);
+            if (runtime.hasStopped()) mode.awaitRelease();
+            if (failure == null) result.complete(report);
+            else result.completeExceptionally(failure);
+        });
+        return result;
+    }
+
+    /** Is done unless the application is making this node leave, which stops it and moves its files. */
+    public CompletableFuture<Void> departure() {
+        return departure;
+    }
+
+    /** Lets the other members remove this node, which goes on running until it is closed. */
+    public CompletableFuture<ChangeReport> withdraw(ChangeOptions options) {
+        leaving.set(true);
+        return changes().leave(options).whenComplete((left, refused) -> {
+            if (refused != null) stay();
+        });
+    }
+
+    /** Continues after a failed attempt to leave the cluster, unless the other members have removed this node. */
+    private void stay() {
+        leaving.set(false);
+        if (!removal.isEmpty()) removed(removal);
+    }
+
+    /** Stops this node because the other members have removed it. Waits for the end of {@link #leave}. */
+    private void removed(String why) {
+        removal = why;
+        if (leaving.get()) return;
+        var unused = tasks.call(OwnThread.name(runtime.id(), "removed"), () -> {
+            retire();
+            runtime.stop(new ClusterException(Code.REMOVED, why + mode.adviceAfterRemoval()));
+            return true;
+        });
+    }
+
+    /** Of two replicas of the store, one cannot go on without the other before both have agreed to that. */
+    private void retire() {
+        try {
+            parts.store().retire(runtime.id()).get(RETIREMENT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException late) {
+            LOG.warn("node {}: the store may still need the replica of this node", name);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

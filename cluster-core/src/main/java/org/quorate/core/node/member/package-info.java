@@ -1,0 +1,8 @@
+/**
+ * A running node. {@link org.quorate.core.node.member.NodeParts} has what every node needs, and
+ * {@link org.quorate.core.node.member.ManagedNode} is the life of one with a data directory.
+ */
+@NullMarked
+package org.quorate.core.node.member;
+
+import org.jspecify.annotations.NullMarked;
