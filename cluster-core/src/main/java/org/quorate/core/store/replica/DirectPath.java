@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -27,7 +28,7 @@ import org.quorate.engine.Effects;
  *
  * <p>Nothing new is sent before the next {@link #tick}, so what arrives together shares a message.
  */
-final class DirectPath {
+final class DirectPath implements Ordering {
     /** The sequencer's parts. */
     private record Lead(Sequencer sequencer, Followers followers) {}
 
@@ -88,6 +89,11 @@ final class DirectPath {
         return sequencer;
     }
 
+    @Override
+    public Optional<NodeId> orderedBy() {
+        return Optional.of(sequencer);
+    }
+
     /** Returns the size of the entries that are kept because some member may lack them. */
     long backlogBytes() {
         return tail.entries().bytes(0, agreement.length());
@@ -98,20 +104,19 @@ final class DirectPath {
         return lead == null ? reception.earlyBytes() : lead.sequencer.waitingBytes();
     }
 
-    void propose(LogEntry entry) {
+    @Override
+    public void propose(LogEntry entry, Effects<ReplicaEffect> out) {
         proposals.add(entry, agreement.length());
     }
 
-    boolean isChangingVoters() {
+    @Override
+    public boolean isChangingVoters() {
         return proposals.isChangingVoters();
     }
 
-    /**
-     * Returns false if no replica that follows the rules can have sent the message.
-     *
-     * @param cameDirectly false if the ring has delivered it
-     */
-    boolean receive(long now, NodeId sender, DirectMessage message, boolean cameDirectly, Effects<ReplicaEffect> out) {
+    @Override
+    public boolean receive(
+            long now, NodeId sender, DirectMessage message, boolean cameDirectly, Effects<ReplicaEffect> out) {
         nowNanos = now;
         isDirect = cameDirectly;
         UUID from = replicas.get(sender);
@@ -167,33 +172,35 @@ final class DirectPath {
         return replicas.size() <= replica.limits.direct().ackingMembers() && (lead != null || replicas.size() > 3);
     }
 
-    /** The log of this epoch is on disk up to {@code position}. */
-    void written(long position, Effects<ReplicaEffect> out) {
-        if (position <= length) return;
+    @Override
+    public boolean written(long position, Effects<ReplicaEffect> out) {
+        if (position <= length) return false;
         length = position;
         agreement.acknowledge(replica.id, length);
         List<NodeId> targets = new ArrayList<>(proposers.keySet());
         proposers.values().removeIf(each -> each <= position);
         if (lead == null) targets.add(sequencer);
         outlet.send(targets, reception.ack(length, false), out);
+        return false;
     }
 
-    boolean isMarkDue() {
+    @Override
+    public boolean isMarkDue() {
         return replicas.size() > 1 && tail.isMarkDue();
     }
 
-    /** Makes sure that no later message of this node overtakes what it has applied. */
-    void mark(Effects<ReplicaEffect> out) {
+    @Override
+    public void mark(Effects<ReplicaEffect> out) {
         if (isMarkDue()) tail.mark(0, out);
     }
 
-    /** Completes the reads that are done. Call it while the store serves. */
-    void serve(long now, Effects<ReplicaEffect> out) {
+    @Override
+    public void serve(long now, Effects<ReplicaEffect> out) {
         queries.serve(now, isDirect, out);
     }
 
-    /** Orders what has arrived, and notes whether there is something to send. The last call of each step. */
-    void proceed(long now, Effects<ReplicaEffect> out) {
+    @Override
+    public void proceed(long now, Effects<ReplicaEffect> out) {
         nowNanos = now;
         if (lead != null) order(lead.sequencer, out);
         else reception.proceed(now, isDirect);
@@ -220,13 +227,14 @@ final class DirectPath {
         }
     }
 
-    long deadlineNanos() {
+    @Override
+    public long deadlineNanos() {
         long role = lead != null ? lead.followers.deadlineNanos() : reception.deadlineNanos();
         return Math.min(Math.min(sendNanos, role), Math.min(proposals.deadlineNanos(), queries.deadlineNanos()));
     }
 
-    /** Sends what is new, and repeats what is overdue. */
-    void tick(long now, Effects<ReplicaEffect> out) {
+    @Override
+    public void tick(long now, Effects<ReplicaEffect> out) {
         nowNanos = now;
         sendNanos = Repeats.NEVER;
         if (lead != null) {

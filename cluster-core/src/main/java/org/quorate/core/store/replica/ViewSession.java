@@ -42,13 +42,10 @@ final class ViewSession {
     /** Null when the log is that of the epoch. */
     private @Nullable CatchUp catchUp;
 
-    /** Null while the ring orders the entries. */
-    @Nullable
-    DirectPath direct;
+    Ordering ordering;
 
     private final boolean allowsDirect;
-    /** The number of this replica's last request that the ring has ordered. */
-    private long lastOrdered;
+
     /** How far the disk has the log of the epoch; 0 if it does not have the epoch. */
     private long written;
     /** The position of the last checkpoint that was written in this view. */
@@ -65,7 +62,6 @@ final class ViewSession {
     /** The members that have reported or announced a report, also those of another store. */
     private final Set<GroupMember> reported = new HashSet<>();
 
-    private boolean isProposing;
     private boolean hasWarned;
     private boolean isStartingOver;
     /** Why this replica ignores the rest of the view; empty if it does not. */
@@ -81,6 +77,7 @@ final class ViewSession {
         doubts = new Doubts(agreement);
         store = replica.log.store();
         catchUp = new CatchUp(replica.machine);
+        ordering = new RingOrder(replica, agreement, this::append, this::multicast);
     }
 
     Agreement agreement() {
@@ -121,7 +118,7 @@ final class ViewSession {
 
     /** Returns the node that orders the entries; empty if the ring does. */
     Optional<NodeId> sequencer() {
-        return Optional.ofNullable(direct).map(DirectPath::sequencer);
+        return ordering.orderedBy();
     }
 
     /** Whether this replica has given up the view, although the others rely on it as their sequencer, or soon will. */
@@ -162,11 +159,10 @@ final class ViewSession {
         if (body instanceof Report || body instanceof Doubt) reported.add(sender);
         if (!problem.isEmpty() || !isOfThisStore(sender, message, out)) return true;
         if (body instanceof Transfer transfer) return onTransfer(sender, transfer, out);
-        if (body instanceof DirectMessage next)
-            return direct != null && direct.receive(nowNanos, sender.node(), next, false, out);
+        if (body instanceof DirectMessage next) return ordering.receive(nowNanos, sender.node(), next, false, out);
         if (body instanceof Report report) onReport(sender, report, message, out);
         else if (body instanceof Doubt doubt) doubts.add(sender.node(), doubt.report());
-        else if (body instanceof Append append) onAppend(sender, append.entry());
+        else if (body instanceof Append append) ordering.delivered(sender, append.entry());
         else if (body instanceof Newer newer)
             stop(
                     "node " + sender.node() + " runs a newer release, whose messages (format " + newer.version()
@@ -177,9 +173,9 @@ final class ViewSession {
 
     /** The same for a message that has not passed the ring. It counts only once this replica has seen the switch. */
     boolean receiveDirect(long nowNanos, NodeId sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
-        if (direct == null || !problem.isEmpty() || !message.view().equals(agreement.view())) return true;
+        if (!problem.isEmpty() || !message.view().equals(agreement.view())) return true;
         if (!message.store().equals(store)) return true;
-        return message.body() instanceof DirectMessage next && direct.receive(nowNanos, sender, next, true, out);
+        return message.body() instanceof DirectMessage next && ordering.receive(nowNanos, sender, next, true, out);
     }
 
     private boolean isOfThisStore(GroupMember sender, ReplicaMessage message, Effects<ReplicaEffect> out) {
@@ -229,16 +225,16 @@ final class ViewSession {
         if (!agreement.isStarted()) start(out);
         else if (isNew) bringIntoStep(report, out);
         compareData(out);
-        if (direct == null && allowsDirect && problem.isEmpty() && agreement.mayBeDirect()) goDirect();
+        if (ordering instanceof RingOrder ring && allowsDirect && problem.isEmpty() && agreement.mayBeDirect())
+            goDirect(ring, out);
     }
 
     /** All members do this at the same place of the ring's order. What the ring orders behind it is proposed again. */
-    private void goDirect() {
-        direct = new DirectPath(replica, agreement, store, written, this::follow);
-        isProposing = false;
+    private void goDirect(RingOrder ring, Effects<ReplicaEffect> out) {
+        ordering = new DirectPath(replica, agreement, store, written, this::follow);
         source.forgetProposal();
         replica.reads.goDirect();
-        replica.requests.sentIn(agreement.view(), lastOrdered).forEach(direct::propose);
+        replica.requests.sentIn(agreement.view(), ring.lastOrdered()).forEach(each -> ordering.propose(each, out));
     }
 
     /** Whether a report describes this replica, which does not change before it has the log of the epoch. */
@@ -336,23 +332,6 @@ final class ViewSession {
         replica.requests.restart();
     }
 
-    private void onAppend(GroupMember sender, LogEntry entry) {
-        if (entry instanceof LogEntry.Voters && sender.node().equals(replica.node)) isProposing = false;
-        if (!agreement.isStarted() || direct != null) return;
-        if (entry instanceof Request request && request.replica().equals(replica.id)) lastOrdered = request.number();
-        if (entry instanceof LogEntry.Voters change && agreement.isAllowed(change.voters()))
-            replica.voterChanges.ordered(
-                    sender.node(), votersKnownTo(sender), agreement.electorate().voters(), change);
-        append(entry);
-    }
-
-    private Set<UUID> votersKnownTo(GroupMember member) {
-        for (Report each : agreement.reports().values())
-            if (member.equals(agreement.senders().get(each.replica())))
-                return each.electorate().voters().keySet();
-        return Set.of();
-    }
-
     private void append(LogEntry entry) {
         if (agreement.append(entry)) keep(entry);
     }
@@ -373,9 +352,9 @@ final class ViewSession {
     void written(LogChange change, Effects<ReplicaEffect> out) {
         if (!problem.isEmpty() || !change.epoch().equals(agreement.view())) return;
         // in a direct view, a report with each checkpoint is enough to compare the data and to remember the disks
-        boolean isReportDue = direct == null || written == 0 || isCheckpointReported(change);
+        boolean isReportDue = ordering.written(change.length(), out) || written == 0 || isCheckpointReported(change);
         written = change.length();
-        if (direct != null) direct.written(written, out);
+
         if (!isReportDue) return;
         lastCheckpoint = change.checkpoint().position();
         unreportedCheckpoints = 0;
@@ -396,15 +375,15 @@ final class ViewSession {
     }
 
     boolean isMarkDue() {
-        return direct != null && direct.isMarkDue();
+        return ordering.isMarkDue();
     }
 
     void mark(Effects<ReplicaEffect> out) {
-        if (direct != null) direct.mark(out);
+        ordering.mark(out);
     }
 
     long deadlineNanos() {
-        long messages = direct == null || !problem.isEmpty() ? Long.MAX_VALUE : direct.deadlineNanos();
+        long messages = problem.isEmpty() ? ordering.deadlineNanos() : Long.MAX_VALUE;
         return isBehind() ? Math.min(messages, nextPartNanos) : messages;
     }
 
@@ -417,7 +396,7 @@ final class ViewSession {
     }
 
     void tick(long nowNanos, Effects<ReplicaEffect> out) {
-        if (direct != null && deadlineNanos() <= nowNanos) direct.tick(nowNanos, out);
+        if (deadlineNanos() <= nowNanos) ordering.tick(nowNanos, out);
     }
 
     /** Does everything that has become possible. */
@@ -425,7 +404,7 @@ final class ViewSession {
         if (!problem.isEmpty()) return;
         if (hasNews() && !replica.log.isBusy()) report(out);
         if (catchUp == null) proceedWithLog(nowNanos, out);
-        if (direct != null && problem.isEmpty()) direct.proceed(nowNanos, out);
+        if (problem.isEmpty()) ordering.proceed(nowNanos, out);
     }
 
     private void proceedWithLog(long nowNanos, Effects<ReplicaEffect> out) {
@@ -433,13 +412,8 @@ final class ViewSession {
         if (!problem.isEmpty()) return;
         source.nextPiece().ifPresent(piece -> multicast(piece, out));
         if (isServing()) serve(out);
-        if (isServing() && direct != null) direct.serve(nowNanos, out);
-        for (Request request : replica.requests.toSend(agreement.view())) propose(request, out);
-    }
-
-    private void propose(LogEntry entry, Effects<ReplicaEffect> out) {
-        if (direct == null) multicast(new Append(entry), out);
-        else direct.propose(entry);
+        if (isServing()) ordering.serve(nowNanos, out);
+        for (Request request : replica.requests.toSend(agreement.view())) ordering.propose(request, out);
     }
 
     private void report(Effects<ReplicaEffect> out) {
@@ -509,12 +483,9 @@ final class ViewSession {
         replica.reads.serve(out);
         replica.tieBreak.serve(agreement.view(), out);
         replica.voterChanges.report(replica.applied.voters(), out);
-        if (isSource()) source.nextRules().ifPresent(change -> propose(change, out));
-        if (direct == null ? isProposing : direct.isChangingVoters()) return;
-        replica.voterChanges.next(agreement).ifPresent(change -> {
-            isProposing = true;
-            propose(change, out);
-        });
+        if (isSource()) source.nextRules().ifPresent(change -> ordering.propose(change, out));
+        if (!ordering.isChangingVoters())
+            replica.voterChanges.next(agreement).ifPresent(change -> ordering.propose(change, out));
     }
 
     private void multicast(Body body, Effects<ReplicaEffect> out) {

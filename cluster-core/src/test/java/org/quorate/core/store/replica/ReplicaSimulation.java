@@ -272,7 +272,7 @@ final class ReplicaSimulation {
         }
         if (node.direct() != null) {
             if (voters.isEmpty() || node.direct().isChangingVoters()) return;
-            node.direct().propose(new LogEntry.Voters(voters));
+            node.direct().propose(new LogEntry.Voters(voters), effect -> {});
             node.step(new ReplicaInput.AllowDirect(true)); // any input lets it proceed
             return;
         }

@@ -143,7 +143,9 @@ final class SimulatedReplica implements TestMachine.Observer {
 
     /** Returns null unless the view is direct. */
     DirectPath direct() {
-        return engine == null || engine.session == null ? null : engine.session.direct;
+        return engine != null && engine.session != null && engine.session.ordering instanceof DirectPath path
+                ? path
+                : null;
     }
 
     /** Whether anything can happen here without time passing. */
