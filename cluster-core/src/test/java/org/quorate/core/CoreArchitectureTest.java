@@ -84,6 +84,7 @@ class CoreArchitectureTest {
         CORE + "config..",
         CORE + "store.replica..",
         CORE + "store.tree..",
+        CORE + "store.bytes..",
         CORE + "store.lease..",
         CORE + "formation.engine.."
     };

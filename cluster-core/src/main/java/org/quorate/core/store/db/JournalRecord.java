@@ -1,9 +1,9 @@
 package org.quorate.core.store.db;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.core.store.replica.LogEntry;
 import org.quorate.core.store.replica.LogEntryCodec;
 
@@ -21,9 +21,9 @@ final class JournalRecord {
             length += Integer.BYTES + LogEntryCodec.bytes(entry);
             if (length > MAX_BYTES) return Optional.empty();
         }
-        ByteBuffer record = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-        for (LogEntry entry : entries) LogEntryCodec.write(record.putInt(LogEntryCodec.bytes(entry)), entry);
-        return Optional.of(record.array());
+        ByteWriter record = new ByteWriter(length);
+        for (LogEntry entry : entries) LogEntryCodec.writeWithLength(record, entry);
+        return Optional.of(record.toArray());
     }
 
     /** Adds the entries of a record, which begin at {@code position}, to those from position {@code from} on. */

@@ -2,23 +2,20 @@ package org.quorate.core.store.lease;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.quorate.GroupMember;
 import org.quorate.LockOptions;
 import org.quorate.NodeId;
 import org.quorate.SingletonOptions;
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.core.store.lease.LeaseCommand.Acquire;
 import org.quorate.core.store.lease.LeaseCommand.Delay;
 import org.quorate.core.store.lease.LeaseCommand.Due;
@@ -83,31 +80,27 @@ public final class LeaseCodec {
 
     private static <T> Optional<T> decode(byte[] bytes, int maxLength, Function<Reader, T> record) {
         if (bytes.length == 0 || bytes[0] != FORMAT) return Optional.empty();
-        ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(1);
-        try {
-            T value = record.apply(new Reader(in, maxLength));
-            return in.hasRemaining() ? Optional.empty() : Optional.of(value);
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            return Optional.empty();
-        }
+        return ByteReader.decode(bytes, in -> {
+            int unused = in.uint8();
+            return record.apply(new Reader(in, maxLength));
+        });
     }
 
     static final class Writer {
-        private ByteBuffer out =
-                ByteBuffer.allocate(128).order(ByteOrder.LITTLE_ENDIAN).put(FORMAT);
+        private final ByteWriter out = new ByteWriter().int8(FORMAT);
 
         byte[] bytes() {
-            return Arrays.copyOf(out.array(), out.position());
+            return out.toArray();
         }
 
         Writer session(Session session) {
-            UUID replica = session.replica();
+
             numbers(
                             session.id(),
                             session.member().node().value(),
                             session.member().id())
                     .text(session.nodeName());
-            numbers(replica.getMostSignificantBits(), replica.getLeastSignificantBits(), session.leaseNanos());
+            out.uuid(session.replica()).int64(session.leaseNanos());
             return view(session.lastEpoch()).flag(session.isPresent());
         }
 
@@ -150,7 +143,8 @@ public final class LeaseCodec {
         }
 
         private Writer view(ViewId view) {
-            return numbers(view.ring(), view.change());
+            view.writeTo(out);
+            return this;
         }
 
         private Writer texts(List<String> texts) {
@@ -160,14 +154,12 @@ public final class LeaseCodec {
         }
 
         private Writer text(String text) {
-            byte[] bytes = text.getBytes(UTF_8);
-            length(bytes.length);
-            room(bytes.length).put(bytes);
+            out.text(text);
             return this;
         }
 
         Writer numbers(long... numbers) {
-            for (long each : numbers) room(Long.BYTES).putLong(each);
+            for (long each : numbers) out.int64(each);
             return this;
         }
 
@@ -176,26 +168,18 @@ public final class LeaseCodec {
         }
 
         private Writer kind(int kind) {
-            room(1).put((byte) kind);
+            out.int8(kind);
             return this;
         }
 
         private void length(int length) {
-            room(Short.BYTES).putShort((short) length);
-        }
-
-        private ByteBuffer room(int bytes) {
-            if (out.remaining() < bytes)
-                out = ByteBuffer.allocate(2 * out.capacity() + bytes)
-                        .order(out.order())
-                        .put(out.flip());
-            return out;
+            out.int16(length);
         }
     }
 
-    record Reader(ByteBuffer in, int maxLength) {
+    record Reader(ByteReader in, int maxLength) {
         private LeaseCommand command() {
-            byte kind = in.get();
+            int kind = in.uint8();
             return switch (kind) {
                 case 1 -> new Open(session());
                 case 2 -> new Acquire(id(), terms(), flag());
@@ -217,7 +201,7 @@ public final class LeaseCodec {
                     number(),
                     new GroupMember(NodeId.of((int) number()), (int) number()),
                     text(),
-                    new UUID(number(), number()),
+                    in.uuid(),
                     nanos(),
                     view(),
                     flag());
@@ -254,7 +238,7 @@ public final class LeaseCodec {
         }
 
         private ViewId view() {
-            return new ViewId(number(), number());
+            return ViewId.read(in);
         }
 
         private List<String> texts() {
@@ -268,27 +252,23 @@ public final class LeaseCodec {
         }
 
         private String text() {
-            byte[] bytes = new byte[length()];
-            in.get(bytes);
-            return new String(bytes, UTF_8);
+            return new String(in.bytes(length()), UTF_8);
         }
 
         private long nanos() {
-            long nanos = number();
-            if (nanos < 0 || nanos > MAX_NANOS) throw new IllegalArgumentException(nanos + " ns");
-            return nanos;
+            return in.upTo(MAX_NANOS);
         }
 
         long number() {
-            return in.getLong();
+            return in.int64();
         }
 
         private boolean flag() {
-            return in.get() != 0;
+            return in.flag();
         }
 
         private int length() {
-            int length = Short.toUnsignedInt(in.getShort());
+            int length = in.uint16();
             if (length > maxLength) throw new IllegalArgumentException("length " + length);
             return length;
         }

@@ -1,8 +1,7 @@
 package org.quorate.core.store.replica;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.core.store.replica.DirectMessage.Ack;
 import org.quorate.core.store.replica.DirectMessage.Answer;
 import org.quorate.core.store.replica.DirectMessage.Ordered;
@@ -42,103 +41,61 @@ final class DirectMessageCodec {
         return 8 + 4 + LogEntryCodec.bytes(entry);
     }
 
-    /** Returns the size of the fields. */
-    static int bytes(DirectMessage message) {
-        if (message instanceof Propose propose) {
-            int bytes = 8 + 4;
-            for (Proposal each : propose.proposals()) bytes += bytes(each.entry());
-            return bytes;
-        }
-        if (message instanceof Ordered ordered) {
-            int bytes = 3 * 8 + 1 + 4;
-            for (LogEntry each : ordered.entries()) bytes += 4 + LogEntryCodec.bytes(each);
-            return bytes;
-        }
-        if (message instanceof Taken) return 4 + 8;
-        if (message instanceof Ack) return 2 * 8 + 1;
-        return message instanceof Query ? 8 : 4 + 2 * 8;
-    }
-
     /** Writes the kind and the fields. */
-    static void write(ByteBuffer out, DirectMessage message) {
-        if (message instanceof Propose propose) {
-            out.put(PROPOSE).putLong(propose.first()).putInt(propose.proposals().size());
-            for (Proposal each : propose.proposals()) put(out.putLong(each.knownLength()), each.entry());
-        } else if (message instanceof Taken taken) {
-            out.put(TAKEN).putInt(taken.proposer().value()).putLong(taken.index());
-        } else if (message instanceof Ordered ordered) {
-            out.put(ORDERED)
-                    .putLong(ordered.first())
-                    .putLong(ordered.committed())
-                    .putLong(ordered.stable());
-            out.put((byte) (ordered.wantsAck() ? 1 : 0))
-                    .putInt(ordered.entries().size());
-            for (LogEntry each : ordered.entries()) put(out, each);
-        } else if (message instanceof Ack ack) {
-            out.put(ACK).putLong(ack.received()).putLong(ack.length()).put((byte) (ack.wantsNews() ? 1 : 0));
-        } else if (message instanceof Query query) {
-            out.put(QUERY).putLong(query.number());
-        } else if (message instanceof Answer answer) {
-            out.put(ANSWER)
-                    .putInt(answer.reader().value())
-                    .putLong(answer.number())
-                    .putLong(answer.length());
-        } else {
-            throw new IllegalArgumentException("cannot send " + message);
-        }
+    static void write(ByteWriter out, DirectMessage message) {
+        if (message instanceof Propose m)
+            out.int8(PROPOSE)
+                    .int64(m.first())
+                    .list(
+                            m.proposals(),
+                            each -> LogEntryCodec.writeWithLength(out.int64(each.knownLength()), each.entry()));
+        else if (message instanceof Taken m) out.int8(TAKEN).node(m.proposer()).int64(m.index());
+        else if (message instanceof Ordered m)
+            out.int8(ORDERED)
+                    .int64(m.first())
+                    .int64(m.committed())
+                    .int64(m.stable())
+                    .flag(m.wantsAck())
+                    .list(m.entries(), each -> LogEntryCodec.writeWithLength(out, each));
+        else if (message instanceof Ack m)
+            out.int8(ACK).int64(m.received()).int64(m.length()).flag(m.wantsNews());
+        else if (message instanceof Query m) out.int8(QUERY).int64(m.number());
+        else if (message instanceof Answer m)
+            out.int8(ANSWER).node(m.reader()).int64(m.number()).int64(m.length());
+        else throw new IllegalArgumentException("cannot send " + message);
     }
 
-    private static void put(ByteBuffer out, LogEntry entry) {
-        LogEntryCodec.write(out.putInt(LogEntryCodec.bytes(entry)), entry);
-    }
-
-    /** Reads the fields; throws like {@link Fields}. */
-    static DirectMessage read(byte kind, ByteBuffer in) {
+    /** Reads the fields; throws like {@link ByteReader}. */
+    static DirectMessage read(int kind, ByteReader in) {
         return switch (kind) {
-            case PROPOSE -> propose(in);
-            case TAKEN -> new Taken(Fields.node(in), number(in));
+            case PROPOSE -> new Propose(number(in), in.list(() -> proposal(in)));
+            case TAKEN -> new Taken(in.node(), number(in));
             case ORDERED -> ordered(in);
-            case ACK -> new Ack(number(in), number(in), in.get() != 0);
+            case ACK -> new Ack(number(in), number(in), in.flag());
             case QUERY -> new Query(number(in));
-            case ANSWER -> new Answer(Fields.node(in), number(in), number(in));
+            case ANSWER -> new Answer(in.node(), number(in), number(in));
             default -> throw new IllegalArgumentException("message of kind " + kind);
         };
     }
 
-    private static Propose propose(ByteBuffer in) {
-        long first = number(in);
-        int count = Fields.count(in, 8 + 4 + 1);
-        List<Proposal> proposals = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            long knownLength = number(in);
-            proposals.add(new Proposal(entry(in), knownLength));
-        }
-        return new Propose(first, proposals);
+    private static Proposal proposal(ByteReader in) {
+        long knownLength = number(in);
+        return new Proposal(entry(in), knownLength);
     }
 
-    private static Ordered ordered(ByteBuffer in) {
+    private static Ordered ordered(ByteReader in) {
         long first = number(in);
         long committed = number(in);
         long stable = number(in);
-        boolean wantsAck = in.get() != 0;
-        int count = Fields.count(in, 4 + 1);
-        List<LogEntry> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) entries.add(entry(in));
-        return new Ordered(first, entries, committed, stable, wantsAck);
+        boolean wantsAck = in.flag();
+        return new Ordered(first, in.list(() -> entry(in)), committed, stable, wantsAck);
     }
 
-    private static LogEntry entry(ByteBuffer in) {
-        int size = Fields.count(in, 1);
-        int limit = in.limit();
-        LogEntry entry = LogEntryCodec.read(in.limit(in.position() + size));
-        in.limit(limit);
-        if (entry instanceof LogEntry.Epoch) throw new IllegalArgumentException("epochs are not sent");
-        return entry;
+    private static LogEntry entry(ByteReader in) {
+        return LogEntryCodec.proposed(LogEntryCodec.readWithLength(in));
     }
 
-    private static long number(ByteBuffer in) {
-        long number = in.getLong();
-        if (number < 0 || number > MAX_NUMBER) throw new IllegalArgumentException("number " + number);
-        return number;
+    private static long number(ByteReader in) {
+        return in.upTo(MAX_NUMBER);
     }
 }

@@ -1,8 +1,8 @@
 package org.quorate.core.store.replica;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.core.store.replica.LogEntry.Epoch;
 import org.quorate.core.store.replica.LogEntry.Request;
 import org.quorate.core.store.replica.LogEntry.Voters;
@@ -24,59 +24,62 @@ public final class LogEntryCodec {
     private static final byte VOTERS = 2;
     private static final byte EPOCH = 3;
 
+    /** A request without its command. */
+    private static final int REQUEST_BYTES = 37;
+
     private LogEntryCodec() {}
 
     /** Returns the length of the encoded entry. */
     public static int bytes(LogEntry entry) {
-        if (entry instanceof Request request) return 1 + 16 + 8 + 8 + 4 + request.command().length;
-        if (entry instanceof Voters change) return 1 + Fields.bytes(change.voters());
-        Epoch epoch = (Epoch) entry;
-        return 1 + 16 + Fields.bytes(epoch.members()) + Fields.bytes(epoch.survivors());
+        return entry instanceof Request request ? REQUEST_BYTES + request.command().length : encode(entry).length;
     }
 
     /** Encodes an entry. */
     public static byte[] encode(LogEntry entry) {
-        byte[] bytes = new byte[bytes(entry)];
-        write(Fields.of(bytes), entry);
-        return bytes;
+        return write(new ByteWriter(), entry).toArray();
     }
 
-    /** Encodes an entry into a little-endian buffer. */
-    public static void write(ByteBuffer out, LogEntry entry) {
-        if (entry instanceof Request request) {
-            Fields.put(out.put(REQUEST), request.replica());
-            out.putLong(request.number()).putLong(request.timeMillis());
-            out.putInt(request.writer().value()).put(request.command());
-        } else if (entry instanceof Voters change) {
-            Fields.put(out.put(VOTERS), change.voters());
-        } else if (entry instanceof Epoch epoch) {
-            Fields.put(out.put(EPOCH), epoch.epoch());
-            Fields.put(out, epoch.members());
-            Fields.put(out, epoch.survivors());
-        }
+    /** Writes the length of an entry in 4 bytes, and the entry. */
+    public static ByteWriter writeWithLength(ByteWriter out, LogEntry entry) {
+        return write(out.int32(bytes(entry)), entry);
+    }
+
+    static ByteWriter write(ByteWriter out, LogEntry entry) {
+        if (entry instanceof Request request)
+            return out.int8(REQUEST)
+                    .uuid(request.replica())
+                    .int64(request.number())
+                    .int64(request.timeMillis())
+                    .node(request.writer())
+                    .bytes(request.command());
+        if (entry instanceof Voters change) return out.int8(VOTERS).voters(change.voters());
+        Epoch epoch = (Epoch) entry;
+        return epoch.epoch().writeTo(out.int8(EPOCH)).members(epoch.members()).voters(epoch.survivors());
     }
 
     /** Decodes an entry; empty if it is malformed. */
     public static Optional<LogEntry> decode(byte[] bytes) {
-        try {
-            return Optional.of(read(Fields.of(bytes)));
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            return Optional.empty();
-        }
+        return ByteReader.decode(bytes, LogEntryCodec::read);
     }
 
-    /** Reads the entry that takes up the whole buffer. */
-    static LogEntry read(ByteBuffer in) {
-        byte kind = in.get();
-        LogEntry entry = switch (kind) {
-            case REQUEST ->
-                new Request(
-                        Fields.uuid(in), in.getLong(), in.getLong(), Fields.node(in), Fields.bytes(in, in.remaining()));
-            case VOTERS -> new Voters(Fields.voters(in));
-            case EPOCH -> new Epoch(Fields.view(in), Fields.members(in), Fields.voters(in));
+    static LogEntry readWithLength(ByteReader in) {
+        return in.part(in.int32()).whole(LogEntryCodec::read);
+    }
+
+    /** Reads an entry, which ends with the input. */
+    static LogEntry read(ByteReader in) {
+        int kind = in.uint8();
+        return switch (kind) {
+            case REQUEST -> new Request(in.uuid(), in.int64(), in.int64(), in.node(), in.rest());
+            case VOTERS -> new Voters(in.voters());
+            case EPOCH -> new Epoch(ViewId.read(in), in.members(), in.voters());
             default -> throw new IllegalArgumentException("entry of kind " + kind);
         };
-        if (in.hasRemaining()) throw new IllegalArgumentException(in.remaining() + " bytes too many");
+    }
+
+    /** Returns an entry that a replica may propose: each adds the epoch itself. */
+    static LogEntry proposed(LogEntry entry) {
+        if (entry instanceof Epoch) throw new IllegalArgumentException("epochs are not sent");
         return entry;
     }
 }

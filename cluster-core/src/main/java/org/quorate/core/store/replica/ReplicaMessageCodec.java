@@ -1,13 +1,9 @@
 package org.quorate.core.store.replica;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.core.store.replica.ReplicaMessage.Append;
 import org.quorate.core.store.replica.ReplicaMessage.Body;
 import org.quorate.core.store.replica.ReplicaMessage.Doubt;
@@ -36,7 +32,6 @@ import org.quorate.core.store.replica.ReplicaMessage.SnapshotPiece;
  */
 final class ReplicaMessageCodec {
     private static final byte VERSION = 1;
-    private static final int HEADER_BYTES = 35;
 
     private static final byte REPORT = 1;
     private static final byte APPEND = 2;
@@ -46,73 +41,51 @@ final class ReplicaMessageCodec {
 
     private static final long DOUBT = Long.MIN_VALUE;
     private static final int ALLOWS_DIRECT = 0x80;
-    private static final int NUMBER_BYTES = 16 + 8;
 
     private ReplicaMessageCodec() {}
 
     static byte[] encode(ReplicaMessage message) {
         if (message.body() instanceof Doubt doubt)
             return encode(message.with(toggleDoubt(message.view()), doubt.report()));
-        byte[] bytes = new byte[HEADER_BYTES + bytes(message.body())];
-        ByteBuffer out = Fields.of(bytes).put(VERSION).put((byte)
-                (message.rules() | (message.allowsDirect() ? ALLOWS_DIRECT : 0)));
-        Fields.put(out, message.store());
-        Fields.put(out, message.view());
-        write(out, message.body());
-        return bytes;
+        ByteWriter out = new ByteWriter()
+                .int8(VERSION)
+                .int8(message.rules() | (message.allowsDirect() ? ALLOWS_DIRECT : 0))
+                .uuid(message.store());
+        write(message.view().writeTo(out), message.body());
+        return out.toArray();
     }
 
     private static ViewId toggleDoubt(ViewId view) {
         return new ViewId(view.ring(), view.change() ^ DOUBT);
     }
 
-    private static int bytes(Body body) {
-        if (body instanceof DirectMessage direct) return DirectMessageCodec.bytes(direct);
-        if (body instanceof Report report) {
-            Electorate electorate = report.electorate();
-            return 16 + 16 + 3 * 8 + Fields.bytes(electorate.voters()) + Fields.bytes(electorate.former()) + 8 + 1;
-        }
-        if (body instanceof Append append) return LogEntryCodec.bytes(append.entry());
-        if (body instanceof SnapshotPiece next) return 16 + next.piece().length;
-        if (body instanceof SnapshotEnd end) {
-            Checkpoint checkpoint = end.checkpoint();
-            int numbers = 4 + NUMBER_BYTES * checkpoint.lastNumbers().size();
-            return 16 + 8 + Fields.bytes(checkpoint.voters()) + numbers + Fields.bytes(checkpoint.members());
-        }
-        int bytes = 16 + 4;
-        if (body instanceof Entries next) for (LogEntry entry : next.entries()) bytes += 4 + LogEntryCodec.bytes(entry);
-        return bytes;
-    }
-
-    private static void write(ByteBuffer out, Body body) {
+    private static void write(ByteWriter out, Body body) {
         if (body instanceof DirectMessage direct) {
             DirectMessageCodec.write(out, direct);
         } else if (body instanceof Report report) {
-            Fields.put(out.put(REPORT), report.replica());
-            Fields.put(out, report.epoch());
-            out.putLong(report.length()).putLong(report.applied()).putLong(report.digest());
-            Fields.put(out, report.electorate().voters());
-            Fields.put(out, report.electorate().former());
-            out.putLong(report.electorate().changedAt()).put((byte) (report.mayContinueAlone() ? 1 : 0));
+            Electorate electorate = report.electorate();
+            report.epoch().writeTo(out.int8(REPORT).uuid(report.replica()));
+            out.int64(report.length()).int64(report.applied()).int64(report.digest());
+            out.voters(electorate.voters()).voters(electorate.former()).int64(electorate.changedAt());
+            out.flag(report.mayContinueAlone());
         } else if (body instanceof Append append) {
-            LogEntryCodec.write(out.put(APPEND), append.entry());
+            LogEntryCodec.write(out.int8(APPEND), append.entry());
         } else if (body instanceof SnapshotPiece next) {
-            Fields.put(out.put(SNAPSHOT_PIECE), next.receiver());
-            out.put(next.piece());
+            out.int8(SNAPSHOT_PIECE).uuid(next.receiver()).bytes(next.piece());
         } else if (body instanceof SnapshotEnd end) {
-            Fields.put(out.put(SNAPSHOT_END), end.receiver());
-            Fields.put(
-                    out.putLong(end.checkpoint().position()), end.checkpoint().voters());
-            out.putInt(end.checkpoint().lastNumbers().size());
-            end.checkpoint().lastNumbers().forEach((replica, number) -> {
-                Fields.put(out, replica);
-                out.putLong(number);
-            });
-            Fields.put(out, end.checkpoint().members());
+            Checkpoint checkpoint = end.checkpoint();
+            out.int8(SNAPSHOT_END)
+                    .uuid(end.receiver())
+                    .int64(checkpoint.position())
+                    .voters(checkpoint.voters());
+            out.list(
+                    checkpoint.lastNumbers().entrySet(),
+                    each -> out.uuid(each.getKey()).int64(each.getValue()));
+            out.members(checkpoint.members());
         } else if (body instanceof Entries next) {
-            Fields.put(out.put(ENTRIES), next.receiver());
-            out.putInt(next.entries().size());
-            for (LogEntry entry : next.entries()) LogEntryCodec.write(out.putInt(LogEntryCodec.bytes(entry)), entry);
+            out.int8(ENTRIES)
+                    .uuid(next.receiver())
+                    .list(next.entries(), each -> LogEntryCodec.writeWithLength(out, each));
         } else {
             throw new IllegalArgumentException("cannot send " + body);
         }
@@ -120,71 +93,50 @@ final class ReplicaMessageCodec {
 
     /** Decodes a message; empty if it is malformed. */
     static Optional<ReplicaMessage> decode(byte[] bytes) {
-        try {
-            ByteBuffer in = Fields.of(bytes);
-            int version = Byte.toUnsignedInt(in.get());
-            int abilities = Byte.toUnsignedInt(in.get());
-            int rules = Math.max(Rules.FIRST, abilities & ~ALLOWS_DIRECT);
-            UUID store = Fields.uuid(in);
-            ViewId view = Fields.view(in);
-            if (version < 1) return Optional.empty();
-            if (version > VERSION) return Optional.of(new ReplicaMessage(store, view, new Newer(version), rules));
-            Body body = body(in);
-            if (in.hasRemaining()) return Optional.empty();
-            ReplicaMessage message = new ReplicaMessage(store, view, body, rules, (abilities & ALLOWS_DIRECT) != 0);
-            if (body instanceof Report report && (view.change() & DOUBT) != 0)
-                return Optional.of(message.with(toggleDoubt(view), new Doubt(report)));
-            return Optional.of(message);
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            return Optional.empty();
-        }
+        return ByteReader.decode(bytes, ReplicaMessageCodec::read);
     }
 
-    private static Body body(ByteBuffer in) {
-        byte kind = in.get();
+    private static ReplicaMessage read(ByteReader in) {
+        int version = in.uint8();
+        int abilities = in.uint8();
+        int rules = Math.max(Rules.FIRST, abilities & ~ALLOWS_DIRECT);
+        UUID store = in.uuid();
+        ViewId view = ViewId.read(in);
+        if (version < 1) throw new IllegalArgumentException("version " + version);
+        if (version > VERSION) {
+            ByteReader unused = in.part(in.remaining());
+            return new ReplicaMessage(store, view, new Newer(version), rules);
+        }
+        Body body = body(in);
+        ReplicaMessage message = new ReplicaMessage(store, view, body, rules, (abilities & ALLOWS_DIRECT) != 0);
+        if (body instanceof Report report && (view.change() & DOUBT) != 0)
+            return message.with(toggleDoubt(view), new Doubt(report));
+        return message;
+    }
+
+    private static Body body(ByteReader in) {
+        int kind = in.uint8();
         return switch (kind) {
             case REPORT ->
                 new Report(
-                        Fields.uuid(in),
-                        Fields.view(in),
+                        in.uuid(),
+                        ViewId.read(in),
                         position(in),
                         position(in),
-                        in.getLong(),
-                        new Electorate(Fields.voters(in), Fields.voters(in), position(in)),
-                        in.get() != 0);
-            case APPEND -> append(LogEntryCodec.read(in));
-            case SNAPSHOT_PIECE -> new SnapshotPiece(Fields.uuid(in), Fields.bytes(in, in.remaining()));
+                        in.int64(),
+                        new Electorate(in.voters(), in.voters(), position(in)),
+                        in.flag());
+            case APPEND -> new Append(LogEntryCodec.proposed(LogEntryCodec.read(in)));
+            case SNAPSHOT_PIECE -> new SnapshotPiece(in.uuid(), in.rest());
             case SNAPSHOT_END ->
                 new SnapshotEnd(
-                        Fields.uuid(in),
-                        new Checkpoint(position(in), Fields.voters(in), lastNumbers(in), Fields.members(in)));
-            case ENTRIES -> new Entries(Fields.uuid(in), entries(in));
+                        in.uuid(), new Checkpoint(position(in), in.voters(), in.byReplica(in::int64), in.members()));
+            case ENTRIES -> new Entries(in.uuid(), in.list(() -> LogEntryCodec.readWithLength(in)));
             default -> DirectMessageCodec.read(kind, in);
         };
     }
 
-    private static long position(ByteBuffer in) {
-        long position = in.getLong();
-        if (position < 0) throw new IllegalArgumentException("position " + position);
-        return position;
-    }
-
-    private static Append append(LogEntry entry) {
-        if (entry instanceof LogEntry.Epoch) throw new IllegalArgumentException("epochs are not sent");
-        return new Append(entry);
-    }
-
-    private static SortedMap<UUID, Long> lastNumbers(ByteBuffer in) {
-        int count = Fields.count(in, NUMBER_BYTES);
-        SortedMap<UUID, Long> numbers = new TreeMap<>();
-        for (int i = 0; i < count; i++) numbers.put(Fields.uuid(in), in.getLong());
-        return numbers;
-    }
-
-    private static List<LogEntry> entries(ByteBuffer in) {
-        int count = Fields.count(in, 5);
-        List<LogEntry> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) entries.add(LogEntryCodec.read(Fields.of(Fields.bytes(in, in.getInt()))));
-        return entries;
+    private static long position(ByteReader in) {
+        return in.upTo(Long.MAX_VALUE);
     }
 }

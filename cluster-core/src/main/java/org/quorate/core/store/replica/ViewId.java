@@ -1,5 +1,8 @@
 package org.quorate.core.store.replica;
 
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
+
 /**
  * Names a membership of the group of replicas. Later views are greater, also across restarts.
  *
@@ -9,6 +12,14 @@ package org.quorate.core.store.replica;
 public record ViewId(long ring, long change) implements Comparable<ViewId> {
     /** Before the first view. */
     public static final ViewId NONE = new ViewId(0, 0);
+
+    public static ViewId read(ByteReader in) {
+        return new ViewId(in.int64(), in.int64());
+    }
+
+    public ByteWriter writeTo(ByteWriter out) {
+        return out.int64(ring).int64(change);
+    }
 
     @Override
     public int compareTo(ViewId other) {

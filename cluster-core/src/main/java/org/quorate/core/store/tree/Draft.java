@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.Transaction;
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.internal.StorePath;
 
 /**
@@ -49,10 +51,10 @@ public final class Draft {
     Optional<Entry> next() {
         byte[] headerBytes = new byte[HEADER_BYTES];
         if (!fill(headerBytes)) return Optional.empty();
-        ByteBuffer header = Fields.wrap(headerBytes);
-        int depth = Byte.toUnsignedInt(header.get());
-        byte[] name = new byte[Byte.toUnsignedInt(header.get())];
-        int length = header.getInt();
+        ByteReader header = new ByteReader(headerBytes);
+        int depth = header.uint8();
+        byte[] name = new byte[header.uint8()];
+        int length = header.int32();
         if (depth >= directories.size() || length < DIRECTORY || length > Transaction.MAX_VALUE_BYTES)
             return Optional.empty();
         byte[] value = length == DIRECTORY ? null : new byte[length];
@@ -78,29 +80,32 @@ public final class Draft {
 
     /** Passes the pieces for all entries of {@code content} to {@code out}, in their order. */
     public static void write(Tree content, Consumer<byte[]> out) {
-        ByteBuffer piece = Fields.allocate(PIECE_BYTES);
+        ByteWriter piece = new ByteWriter(PIECE_BYTES);
         for (Iterator<TreeEntry> all = new TreeWalk(content.root()); all.hasNext(); ) {
             TreeEntry entry = all.next();
             byte[] name = entry.inode().name;
-            byte[] header = Fields.allocate(HEADER_BYTES)
-                    .put((byte) entry.path().chars().filter(each -> each == '/').count())
-                    .put((byte) name.length)
-                    .putInt(entry.isDirectory() ? DIRECTORY : entry.size())
-                    .array();
-            for (byte[] part : List.of(header, name, entry.sharedValue())) append(piece, part, out);
+            byte[] header = new ByteWriter(HEADER_BYTES)
+                    .int8((int) entry.path().chars().filter(each -> each == '/').count())
+                    .int8(name.length)
+                    .int32(entry.isDirectory() ? DIRECTORY : entry.size())
+                    .toArray();
+            for (byte[] part : List.of(header, name, entry.sharedValue())) piece = append(piece, part, out);
         }
-        if (piece.position() > 0) out.accept(Fields.written(piece));
+        if (piece.size() > 0) out.accept(piece.toArray());
     }
 
-    private static void append(ByteBuffer piece, byte[] bytes, Consumer<byte[]> out) {
+    /** Returns the piece that has room for more. */
+    private static ByteWriter append(ByteWriter begun, byte[] bytes, Consumer<byte[]> out) {
+        ByteWriter piece = begun;
         for (int done = 0; done < bytes.length; ) {
-            int length = Math.min(piece.remaining(), bytes.length - done);
-            piece.put(bytes, done, length);
+            int length = Math.min(PIECE_BYTES - piece.size(), bytes.length - done);
+            piece.bytes(bytes, done, length);
             done += length;
-            if (piece.hasRemaining()) continue;
-            out.accept(Fields.written(piece));
-            piece.clear();
+            if (piece.size() < PIECE_BYTES) continue;
+            out.accept(piece.toArray());
+            piece = new ByteWriter(PIECE_BYTES);
         }
+        return piece;
     }
 
     /** Removes what interrupted imports have left under the first rules of the log: directories without values. */

@@ -1,10 +1,10 @@
 package org.quorate.core.store.tree;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.core.store.bytes.ByteReader;
+import org.quorate.core.store.bytes.ByteWriter;
 import org.quorate.core.store.tree.TreeCommand.Condition;
 import org.quorate.core.store.tree.TreeCommand.CreateDirectory;
 import org.quorate.core.store.tree.TreeCommand.Delete;
@@ -44,83 +44,58 @@ public final class TreeCommandCodec {
 
     /** Encodes a command. */
     public static byte[] encode(TreeCommand command) {
-        int maxBytes = 1 + 2;
-        for (Condition condition : command.conditions()) maxBytes += Fields.maxBytes(condition.path()) + 8;
-        for (Operation operation : command.operations()) maxBytes += maxBytes(operation);
-        ByteBuffer out = Fields.allocate(maxBytes).put(format(command)).putShort((short)
-                command.conditions().size());
-        for (Condition condition : command.conditions()) {
-            Fields.putPath(out, condition.path());
-            out.putLong(condition.version());
-        }
+        ByteWriter out = new ByteWriter()
+                .int8(format(command))
+                .int16(command.conditions().size());
+        for (Condition condition : command.conditions())
+            out.text(condition.path()).int64(condition.version());
         for (Operation operation : command.operations()) write(out, operation);
-        return Fields.written(out);
+        return out.toArray();
     }
 
     private static byte format(TreeCommand command) {
         return command.unpacks() ? FORMAT_WITH_UNPACK : FORMAT;
     }
 
-    private static int maxBytes(Operation operation) {
-        if (operation instanceof Put put) return 1 + Fields.maxBytes(put.path()) + 4 + put.value().length;
-        if (operation instanceof CreateDirectory create) return 1 + Fields.maxBytes(create.path());
-        if (operation instanceof Delete delete) return 1 + Fields.maxBytes(delete.path());
-        if (operation instanceof Move move) return 1 + Fields.maxBytes(move.from()) + Fields.maxBytes(move.to());
-        if (operation instanceof Unpack unpack)
-            return 1 + Fields.maxBytes(unpack.draft()) + 4 + Fields.maxBytes(unpack.directory());
-        return 1 + 8 + 4;
-    }
-
-    private static void write(ByteBuffer out, Operation operation) {
-        if (operation instanceof Put put) {
-            Fields.putPath(out.put(PUT), put.path());
-            out.putInt(put.value().length).put(put.value());
-        } else if (operation instanceof CreateDirectory create) {
-            Fields.putPath(out.put(CREATE_DIRECTORY), create.path());
-        } else if (operation instanceof Delete delete) {
-            Fields.putPath(out.put(DELETE), delete.path());
-        } else if (operation instanceof Move move) {
-            Fields.putPath(out.put(MOVE), move.from());
-            Fields.putPath(out, move.to());
-        } else if (operation instanceof Unpack unpack) {
-            Fields.putPath(out.put(UNPACK), unpack.draft());
-            Fields.putPath(out.putInt(unpack.entries()), unpack.directory());
-        } else if (operation instanceof SetLimits set) {
-            out.put(SET_LIMITS)
-                    .putLong(set.limits().bytes())
-                    .putInt(set.limits().entries());
-        }
+    private static void write(ByteWriter out, Operation operation) {
+        if (operation instanceof Put put)
+            out.int8(PUT).text(put.path()).int32(put.value().length).bytes(put.value());
+        else if (operation instanceof CreateDirectory create)
+            out.int8(CREATE_DIRECTORY).text(create.path());
+        else if (operation instanceof Delete delete) out.int8(DELETE).text(delete.path());
+        else if (operation instanceof Move move)
+            out.int8(MOVE).text(move.from()).text(move.to());
+        else if (operation instanceof Unpack unpack)
+            out.int8(UNPACK).text(unpack.draft()).int32(unpack.entries()).text(unpack.directory());
+        else if (operation instanceof SetLimits set)
+            out.int8(SET_LIMITS).int64(set.limits().bytes()).int32(set.limits().entries());
     }
 
     /** Decodes a command; empty if it is malformed or has a newer format. */
     public static Optional<TreeCommand> decode(byte[] bytes) {
-        try {
-            return Optional.of(read(Fields.wrap(bytes)));
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            return Optional.empty();
-        }
+        return ByteReader.decode(bytes, TreeCommandCodec::read);
     }
 
-    private static TreeCommand read(ByteBuffer in) {
-        byte format = in.get();
+    private static TreeCommand read(ByteReader in) {
+        int format = in.uint8();
         List<Condition> conditions = new ArrayList<>();
-        for (int rest = in.getShort(); rest > 0; rest--) conditions.add(new Condition(Fields.path(in), in.getLong()));
+        for (int rest = (short) in.uint16(); rest > 0; rest--) conditions.add(new Condition(in.text(), in.int64()));
         List<Operation> operations = new ArrayList<>();
-        while (in.hasRemaining()) operations.add(operation(in));
+        while (in.remaining() > 0) operations.add(operation(in));
         TreeCommand command = new TreeCommand(conditions, operations);
         if (format != format(command)) throw new IllegalArgumentException("format " + format);
         return command;
     }
 
-    private static Operation operation(ByteBuffer in) {
-        byte kind = in.get();
+    private static Operation operation(ByteReader in) {
+        int kind = in.uint8();
         return switch (kind) {
-            case PUT -> new Put(Fields.path(in), Fields.bytes(in, in.getInt()));
-            case CREATE_DIRECTORY -> new CreateDirectory(Fields.path(in));
-            case DELETE -> new Delete(Fields.path(in));
-            case MOVE -> new Move(Fields.path(in), Fields.path(in));
-            case SET_LIMITS -> new SetLimits(new TreeLimits(in.getLong(), in.getInt()));
-            case UNPACK -> new Unpack(Fields.path(in), in.getInt(), Fields.path(in));
+            case PUT -> new Put(in.text(), in.bytes(in.int32()));
+            case CREATE_DIRECTORY -> new CreateDirectory(in.text());
+            case DELETE -> new Delete(in.text());
+            case MOVE -> new Move(in.text(), in.text());
+            case SET_LIMITS -> new SetLimits(new TreeLimits(in.int64(), in.int32()));
+            case UNPACK -> new Unpack(in.text(), in.int32(), in.text());
             default -> throw new IllegalArgumentException("operation " + kind);
         };
     }

@@ -1,11 +1,11 @@
 package org.quorate.core.store.tree;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.Transaction;
+import org.quorate.core.store.bytes.ByteReader;
 import org.quorate.internal.StorePath;
 
 /** Rebuilds a tree from the pieces of a {@link TreeWriter}. Malformed pieces only make {@link #finish} fail. */
@@ -36,44 +36,44 @@ public final class TreeReader {
         if (isMalformed) return;
         byte[] all = Arrays.copyOf(rest, rest.length + piece.length);
         System.arraycopy(piece, 0, all, rest.length, piece.length);
-        ByteBuffer in = Fields.wrap(all);
+        ByteReader in = new ByteReader(all);
+        int done = 0;
         try {
             while (in.remaining() >= Integer.BYTES) {
-                int length = in.getInt(in.position());
+                int length = in.int32();
                 if (length < 0 || length > MAX_RECORD_BYTES) throw new IllegalArgumentException("length " + length);
-                int end = in.position() + Integer.BYTES + length;
-                if (end > all.length) break;
-                read(Fields.wrap(all).position(end - length).limit(end));
-                in.position(end);
+                if (length > in.remaining()) break;
+                read(in.part(length));
+                done = all.length - in.remaining();
             }
-            rest = Fields.bytes(in, in.remaining());
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            rest = Arrays.copyOfRange(all, done, all.length);
+        } catch (IllegalArgumentException malformed) {
             isMalformed = true;
             rest = new byte[0];
         }
     }
 
-    private void read(ByteBuffer in) {
+    private void read(ByteReader in) {
         if (header == null) {
-            if (in.get() != TreeWriter.FORMAT) throw new IllegalArgumentException("another format");
+            if (in.uint8() != TreeWriter.FORMAT) throw new IllegalArgumentException("another format");
             header = new Header(
-                    in.getLong(),
-                    in.getInt(),
-                    in.getInt(),
-                    new TreeLimits(in.getLong(), in.getInt()),
-                    in.getInt(),
-                    Digest.of(ByteBuffer.wrap(Fields.bytes(in, Digest.BYTES))));
+                    in.int64(),
+                    in.int32(),
+                    in.int32(),
+                    new TreeLimits(in.int64(), in.int32()),
+                    in.int32(),
+                    Digest.of(ByteBuffer.wrap(in.bytes(Digest.BYTES))));
             if (header.version() < 0 || header.version() > MAX_VERSION)
                 throw new IllegalArgumentException("version " + header.version());
             return;
         }
-        String path = Fields.path(in);
-        long id = in.getLong();
-        long version = in.getLong();
-        int seconds = in.getInt();
-        int writer = in.getInt();
-        boolean isDirectory = in.get() == TreeWriter.DIRECTORY;
-        byte @Nullable [] value = isDirectory ? null : Fields.bytes(in, in.remaining());
+        String path = in.text();
+        long id = in.int64();
+        long version = in.int64();
+        int seconds = in.int32();
+        int writer = in.int32();
+        boolean isDirectory = in.uint8() == TreeWriter.DIRECTORY;
+        byte @Nullable [] value = isDirectory ? null : in.rest();
         if (entries.entries() == TreeLimits.MAX_ENTRIES
                 || entries.bytes() > TreeLimits.MAX_BYTES
                 || !entries.add(path, id, version, writer, seconds, value))

@@ -1,7 +1,7 @@
 package org.quorate.core.store.tree;
 
-import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.quorate.core.store.bytes.ByteWriter;
 
 /**
  * Encodes a whole tree in pieces, for {@link TreeReader}. Little-endian.
@@ -15,54 +15,60 @@ public final class TreeWriter {
     static final byte FORMAT = 1;
     static final byte FILE = 0;
     static final byte DIRECTORY = 1;
-    static final int HEADER_BYTES = 1 + 8 + 4 + 4 + 8 + 4 + 4 + 32;
+
     static final int ENTRY_BYTES = 8 + 8 + 4 + 4 + 1;
 
     private final TreeWalk entries;
-    private ByteBuffer record;
+    private byte[] record;
+    private int done; // bytes of the record
 
     public TreeWriter(Tree tree) {
         entries = new TreeWalk(tree.root());
-        record = header(tree);
+        record = withLength(header(tree));
     }
 
     /** Returns the next piece of at most {@code maxBytes}, or empty after the last one. */
     public Optional<byte[]> next(int maxBytes) {
-        ByteBuffer piece = ByteBuffer.allocate(maxBytes);
-        while (piece.hasRemaining() && (record.hasRemaining() || entries.hasNext())) {
-            if (!record.hasRemaining()) record = encode(entries.next());
-            int length = Math.min(piece.remaining(), record.remaining());
-            piece.put(record.slice(record.position(), length));
-            record.position(record.position() + length);
+        ByteWriter piece = new ByteWriter(maxBytes);
+        while (piece.size() < maxBytes && (done < record.length || entries.hasNext())) {
+            if (done == record.length) {
+                record = withLength(encode(entries.next()));
+                done = 0;
+            }
+            int length = Math.min(maxBytes - piece.size(), record.length - done);
+            piece.bytes(record, done, length);
+            done += length;
         }
-        return piece.position() == 0 ? Optional.empty() : Optional.of(Fields.written(piece));
+        return piece.size() == 0 ? Optional.empty() : Optional.of(piece.toArray());
     }
 
-    private static ByteBuffer header(Tree tree) {
-        return Fields.allocate(Integer.BYTES + HEADER_BYTES)
-                .putInt(HEADER_BYTES)
-                .put(FORMAT)
-                .putLong(tree.version())
-                .putInt(tree.root().seconds())
-                .putInt(tree.root().writerId())
-                .putLong(tree.limits().bytes())
-                .putInt(tree.limits().entries())
-                .putInt(tree.entries())
-                .put(tree.digest().bytes())
-                .flip();
+    private static byte[] withLength(ByteWriter fields) {
+        return new ByteWriter(Integer.BYTES + fields.size())
+                .int32(fields.size())
+                .bytes(fields.toArray())
+                .toArray();
     }
 
-    private static ByteBuffer encode(TreeEntry entry) {
-        byte[] value = entry.sharedValue();
-        String path = entry.path();
-        ByteBuffer out = Fields.allocate(Integer.BYTES + Fields.maxBytes(path) + ENTRY_BYTES + value.length);
-        Fields.putPath(out.position(Integer.BYTES), path);
-        out.putLong(entry.id())
-                .putLong(entry.version())
-                .putInt(entry.seconds())
-                .putInt(entry.writerId())
-                .put(entry.isDirectory() ? DIRECTORY : FILE)
-                .put(value);
-        return out.putInt(0, out.position() - Integer.BYTES).flip();
+    private static ByteWriter header(Tree tree) {
+        return new ByteWriter()
+                .int8(FORMAT)
+                .int64(tree.version())
+                .int32(tree.root().seconds())
+                .int32(tree.root().writerId())
+                .int64(tree.limits().bytes())
+                .int32(tree.limits().entries())
+                .int32(tree.entries())
+                .bytes(tree.digest().bytes());
+    }
+
+    private static ByteWriter encode(TreeEntry entry) {
+        return new ByteWriter()
+                .text(entry.path())
+                .int64(entry.id())
+                .int64(entry.version())
+                .int32(entry.seconds())
+                .int32(entry.writerId())
+                .int8(entry.isDirectory() ? DIRECTORY : FILE)
+                .bytes(entry.sharedValue());
     }
 }
