@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import org.quorate.Arbiter;
-import org.quorate.agent.command.RequestShapes;
+import org.quorate.agent.command.AgentCommands;
 import org.quorate.agent.json.JsonObject;
 import org.quorate.agent.report.ArbiterReport;
 import org.quorate.agent.socket.AdminException;
@@ -25,7 +25,7 @@ public final class ArbiterAgent implements AutoCloseable {
     }
 
     private static void answer(Arbiter arbiter, AdminRequest request) {
-        RequestShapes.check(request.text("command"), request.body());
+        AgentCommands.check(request.text("command"), request.body());
         switch (request.text("command")) {
             case "qnetd status" -> request.succeed(ArbiterReport.of(arbiter.status()));
             case "qnetd token" ->

@@ -1,5 +1,16 @@
 package org.quorate.agent.command;
 
+import static org.quorate.agent.command.Command.CHANGE;
+import static org.quorate.agent.command.Command.FORCED;
+import static org.quorate.agent.command.Command.NODE;
+import static org.quorate.agent.command.Command.PLAIN;
+import static org.quorate.agent.command.Command.TIMED;
+import static org.quorate.agent.json.JsonShape.EMPTY;
+import static org.quorate.agent.json.JsonShape.Type.FLAG;
+import static org.quorate.agent.json.JsonShape.Type.NUMBER;
+import static org.quorate.agent.json.JsonShape.Type.TEXT;
+import static org.quorate.agent.json.JsonShape.Type.listOf;
+
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -15,12 +26,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStatus;
 import org.quorate.NodeId;
 import org.quorate.Quorum;
 import org.quorate.Readiness;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.JsonShape;
 import org.quorate.agent.report.LinksText;
 import org.quorate.agent.report.NodeReport;
 import org.quorate.agent.report.StatusJson;
@@ -40,7 +54,11 @@ public final class AgentCommands {
     /** Longest wait for quorum: one hour. */
     private static final int MAX_WAIT_MILLIS = 3_600_000;
 
-    private static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ON_NODE = onNode();
+    /** Every command that Quorate's agents accept, by name. */
+    static final Map<String, Command> ALL = Stream.of(
+                    onNode(), ofAgents(), ChangeCommands.ALL, StoreCommands.ALL, LeaseCommands.ALL, GroupCommands.ALL)
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableMap(Command::name, each -> each));
 
     private final Supplier<CompletableFuture<ClusterManager>> node;
     private final Supplier<String> awaited;
@@ -57,41 +75,80 @@ public final class AgentCommands {
             Map<String, Consumer<AdminRequest>> further) {
         this.awaited = awaited;
         this.node = node;
-        ON_NODE.forEach((name, command) -> commands.put(
-                name,
-                request -> whenStarted(request, (started, same) -> {
-                    check(name, request.body());
-                    command.accept(started, request);
-                })));
+        for (Command each : ALL.values())
+            each.handler()
+                    .ifPresent(handler -> commands.put(
+                            each.name(),
+                            request -> whenStarted(request, (started, same) -> {
+                                each.check(request.body());
+                                handler.accept(started, request);
+                            })));
         commands.put("await-quorum", this::awaitQuorum);
         commands.put("ready", this::ready);
         commands.put("status", this::status);
         commands.putAll(further);
     }
 
-    private static Map<String, BiConsumer<ClusterManager, AdminRequest>> onNode() {
-        Map<String, BiConsumer<ClusterManager, AdminRequest>> all = new TreeMap<>(GroupCommands.ALL);
-        all.putAll(ChangeCommands.ALL);
-        all.putAll(StoreCommands.ALL);
-        all.putAll(LeaseCommands.ALL);
-        all.put("services move", MoveCommands::move);
-        all.put("services drain", MoveCommands::drain);
-        all.put("nodes", report(StatusJson::nodes, StatusText::nodes));
-        all.put("members", report(StatusJson::members, s -> StatusText.members(s, ZoneId.systemDefault())));
-        all.put("links", report(StatusJson::links, LinksText::of));
-        all.put("explain", report(StatusJson::explanation, StatusText::explanation));
-        all.put("qdevice status", report(StatusJson::device, StatusText::device));
-        all.put("attributes", AgentCommands::attributes);
-        all.put(
-                "join-info",
-                (node, r) ->
-                        r.answer(node.admin().joinInfo(), info -> new JsonObject().put("joinInfo", info.encode())));
-        all.put("expected", (node, r) -> quorum(node, r, node.quorumOverrides().setExpectedVotes(r.number("votes"))));
-        all.put("votes", (node, r) -> quorum(node, r, node.quorumOverrides().setVotes(nodeId(r), r.number("votes"))));
-        all.put(
-                "cancel-wait",
-                (node, r) -> quorum(node, r, node.quorumOverrides().cancelWaitForAll()));
-        return all;
+    private static List<Command> onNode() {
+        return List.of(
+                Command.report("nodes", report(StatusJson::nodes, StatusText::nodes)),
+                Command.report(
+                        "members", report(StatusJson::members, s -> StatusText.members(s, ZoneId.systemDefault()))),
+                Command.report("links", report(StatusJson::links, LinksText::of)),
+                Command.report("explain", report(StatusJson::explanation, StatusText::explanation)),
+                Command.report("qdevice status", report(StatusJson::device, StatusText::device)),
+                Command.report(
+                        "join-info",
+                        (node, r) -> r.answer(
+                                node.admin().joinInfo(), info -> new JsonObject().put("joinInfo", info.encode()))),
+                Command.of("services move", PLAIN.required(TEXT, "name", "node"), MoveCommands::move),
+                Command.of("services drain", FORCED, MoveCommands::drain),
+                Command.of(
+                        "attributes",
+                        PLAIN.expected(
+                                listOf(item -> EMPTY.required(TEXT, "name").expected(TEXT, "value")), "set"),
+                        AgentCommands::attributes),
+                Command.of(
+                        "expected",
+                        PLAIN.required(NUMBER, "votes"),
+                        (node, r) -> quorum(node, r, node.quorumOverrides().setExpectedVotes(r.number("votes")))),
+                Command.of(
+                        "votes",
+                        PLAIN.required(NUMBER, "node", "votes"),
+                        (node, r) -> quorum(node, r, node.quorumOverrides().setVotes(nodeId(r), r.number("votes")))),
+                Command.of(
+                        "cancel-wait",
+                        PLAIN,
+                        (node, r) -> quorum(node, r, node.quorumOverrides().cancelWaitForAll())));
+    }
+
+    private static List<Command> ofAgents() {
+        JsonShape path = PLAIN.required(TEXT, "path");
+        return List.of(
+                Command.reportOfAgent("status", PLAIN),
+                Command.reportOfAgent("ready", TIMED),
+                Command.reportOfAgent("support-bundle", PLAIN),
+                Command.ofAgent("await-quorum", TIMED),
+                Command.ofAgent("create", NODE.required(TEXT, "name")),
+                Command.ofAgent(
+                        "join",
+                        NODE.optional(TEXT, "info", "address", "fingerprint", "token", "password")
+                                .optional(NUMBER, "port")
+                                .optional(FLAG, "force")),
+                Command.ofAgent("leave", CHANGE),
+                Command.ofAgent(
+                        "console", PLAIN.optional(FLAG, "readOnly", "off").optional(NUMBER, "port")),
+                Command.ofAgent("stop", PLAIN),
+                Command.reportOfAgent("qnetd status", PLAIN),
+                Command.ofAgent("qnetd token", PLAIN.required(TEXT, "cluster").required(NUMBER, "seconds")),
+                Command.ofAgent("qnetd sign", PLAIN.required(TEXT, "cluster", "request")),
+                Command.reportOfAgent("proxmox status", PLAIN),
+                Command.reportOfAgent("proxmox guests", PLAIN),
+                Command.ofAgent("proxmox get", path),
+                Command.ofAgent("proxmox watch", path),
+                Command.ofAgent("proxmox delete", path),
+                Command.ofAgent("proxmox list", path.optional(FLAG, "recursive")),
+                Command.ofAgent("proxmox put", path.optional(TEXT, "text", "base64")));
     }
 
     /** Returns the commands for a node that an application runs without an agent. */
@@ -143,13 +200,16 @@ public final class AgentCommands {
         if (command == null)
             throw new AdminException(
                     "unknown command '" + name + "'; the agent accepts " + String.join(", ", commands.keySet()));
-        if (!ON_NODE.containsKey(name)) check(name, request.body()); // for the others, a missing node comes first
+        Command known = ALL.get(name);
+        // for the others, a missing node comes first
+        if (known != null && known.handler().isEmpty()) known.check(request.body());
         command.accept(request);
     }
 
     /** Throws an {@link AdminException} if a field of a request is missing, misspelt or of the wrong type. */
     public static void check(String command, JsonObject fields) {
-        RequestShapes.check(command, fields);
+        Command known = ALL.get(command);
+        if (known != null) known.check(fields);
     }
 
     /** Runs {@code command}, if necessary when the node has started. */

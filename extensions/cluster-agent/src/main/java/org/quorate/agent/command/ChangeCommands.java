@@ -1,5 +1,14 @@
 package org.quorate.agent.command;
 
+import static org.quorate.agent.command.Command.CHANGE;
+import static org.quorate.agent.command.Command.FORCED;
+import static org.quorate.agent.command.Command.PLAIN;
+import static org.quorate.agent.json.JsonShape.EMPTY;
+import static org.quorate.agent.json.JsonShape.Type.FLAG;
+import static org.quorate.agent.json.JsonShape.Type.NUMBER;
+import static org.quorate.agent.json.JsonShape.Type.TEXT;
+import static org.quorate.agent.json.JsonShape.Type.listOf;
+
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
@@ -15,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.quorate.ChangeException;
 import org.quorate.ChangeOptions;
@@ -29,6 +37,7 @@ import org.quorate.NodeId;
 import org.quorate.QuorumDeviceConfig;
 import org.quorate.ReloadReport;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.JsonShape;
 import org.quorate.agent.report.ConfigJson;
 import org.quorate.agent.socket.AdminException;
 import org.quorate.agent.socket.AdminRequest;
@@ -39,39 +48,66 @@ public final class ChangeCommands {
     private static final int MAX_TIMEOUT_MILLIS = 600_000;
     private static final int MAX_TOKEN_SECONDS = 7 * 24 * 3600;
 
-    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = all();
+    private static final JsonShape LINK = CHANGE.required(NUMBER, "link");
+
+    static final List<Command> ALL = List.of(
+            Command.report("config diff", (node, r) -> r.answer(node.admin().compareConfig(), ChangeCommands::json)),
+            Command.of("join-password", PLAIN.expected(TEXT, "password"), ChangeCommands::setPassword),
+            Command.of(
+                    "join-token",
+                    PLAIN.required(NUMBER, "seconds").optional(TEXT, "replace"),
+                    ChangeCommands::createToken),
+            Command.of(
+                    "updatecerts",
+                    FORCED,
+                    (node, r) ->
+                            r.answer(node.admin().with(options(r)).updateCertificates(), ConfigJson::certificates)),
+            Command.of("reload", PLAIN, (node, r) -> r.answer(node.admin().reload(), ChangeCommands::json)),
+            change("delnode", CHANGE.required(TEXT, "node"), (admin, r) -> admin.removeNode(r.text("node"))),
+            change(
+                    "set votes",
+                    CHANGE.required(TEXT, "node").required(NUMBER, "votes"),
+                    (admin, r) -> admin.setNodeVotes(r.text("node"), r.number("votes"))),
+            change("set token", CHANGE.required(NUMBER, "millis"), (admin, r) -> admin.setTokenTimeout(millis(r))),
+            change(
+                    "set coefficient",
+                    CHANGE.required(NUMBER, "millis"),
+                    (admin, r) -> admin.setTokenCoefficient(millis(r))),
+            change("set crypto", CHANGE.required(TEXT, "cipher", "hash"), (admin, r) -> admin.setCrypto(crypto(r))),
+            change(
+                    "set two-node",
+                    CHANGE.expected(FLAG, "on"),
+                    (admin, r) -> admin.setTwoNode(r.body().isTrue("on"))),
+            change(
+                    "qdevice setup",
+                    CHANGE.required(TEXT, "host")
+                            .optional(TEXT, "token", "certificates")
+                            .optional(NUMBER, "port", "setupPort", "millis", "tieBreaker")
+                            .optional(FLAG, "plaintext"),
+                    (admin, r) -> admin.setQuorumDevice(device(r))),
+            change("qdevice remove", CHANGE, (admin, r) -> admin.removeQuorumDevice()),
+            change("rotate-key", CHANGE, (admin, r) -> admin.rotateKey()),
+            change(
+                    "link add",
+                    LINK.required(listOf(item -> EMPTY.required(TEXT, "node", "address")), "addresses"),
+                    (admin, r) -> admin.addLink(r.number("link"), addresses(r))),
+            change(
+                    "link change",
+                    LINK.required(TEXT, "node", "address"),
+                    (admin, r) -> admin.setLinkAddress(r.number("link"), r.text("node"), r.text("address"))),
+            change("link remove", LINK, (admin, r) -> admin.removeLink(r.number("link"))),
+            change(
+                    "link priority",
+                    LINK.required(NUMBER, "priority"),
+                    (admin, r) -> admin.setLinkPriority(r.number("link"), r.number("priority"))));
 
     private ChangeCommands() {}
 
-    private static Map<String, BiConsumer<ClusterManager, AdminRequest>> all() {
-        Map<String, BiConsumer<ClusterManager, AdminRequest>> all = new TreeMap<>();
-        changes().forEach((name, change) -> all.put(name, (node, request) -> change(node, request, change)));
-        all.put("config diff", (node, r) -> r.answer(node.admin().compareConfig(), ChangeCommands::json));
-        all.put("join-password", ChangeCommands::setPassword);
-        all.put("join-token", ChangeCommands::createToken);
-        all.put(
-                "updatecerts",
-                (node, r) -> r.answer(node.admin().with(options(r)).updateCertificates(), ConfigJson::certificates));
-        all.put("reload", (node, r) -> r.answer(node.admin().reload(), ChangeCommands::json));
-        return all;
-    }
-
-    private static Map<String, BiFunction<ClusterAdmin, AdminRequest, CompletableFuture<ChangeReport>>> changes() {
-        Map<String, BiFunction<ClusterAdmin, AdminRequest, CompletableFuture<ChangeReport>>> all = new TreeMap<>();
-        all.put("delnode", (admin, r) -> admin.removeNode(r.text("node")));
-        all.put("set votes", (admin, r) -> admin.setNodeVotes(r.text("node"), r.number("votes")));
-        all.put("set token", (admin, r) -> admin.setTokenTimeout(millis(r)));
-        all.put("set coefficient", (admin, r) -> admin.setTokenCoefficient(millis(r)));
-        all.put("set crypto", (admin, r) -> admin.setCrypto(crypto(r)));
-        all.put("set two-node", (admin, r) -> admin.setTwoNode(r.body().isTrue("on")));
-        all.put("qdevice setup", (admin, r) -> admin.setQuorumDevice(device(r)));
-        all.put("qdevice remove", (admin, r) -> admin.removeQuorumDevice());
-        all.put("rotate-key", (admin, r) -> admin.rotateKey());
-        all.put("link add", (admin, r) -> admin.addLink(r.number("link"), addresses(r)));
-        all.put("link change", (admin, r) -> admin.setLinkAddress(r.number("link"), r.text("node"), r.text("address")));
-        all.put("link remove", (admin, r) -> admin.removeLink(r.number("link")));
-        all.put("link priority", (admin, r) -> admin.setLinkPriority(r.number("link"), r.number("priority")));
-        return all;
+    private static Command change(
+            String name,
+            JsonShape shape,
+            BiFunction<ClusterAdmin, AdminRequest, CompletableFuture<ChangeReport>> change) {
+        return Command.of(name, shape, (node, request) -> change(node, request, change));
     }
 
     private static void change(

@@ -1,14 +1,17 @@
 package org.quorate.agent.command;
 
+import static org.quorate.agent.command.Command.PLAIN;
+import static org.quorate.agent.command.Command.TIMED;
+import static org.quorate.agent.json.JsonShape.Type.NUMBER;
+import static org.quorate.agent.json.JsonShape.Type.TEXT;
+
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.quorate.ClusterManager;
 import org.quorate.Group;
@@ -28,12 +31,15 @@ public final class GroupCommands {
     /** Longest timeout of a request: less than the client timeout of the socket. */
     private static final int MAX_REQUEST_MILLIS = 8000;
 
-    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = Map.of(
-            "group send", GroupCommands::send,
-            "group listen", GroupCommands::listen,
-            "group members", GroupCommands::members,
-            "group request", GroupCommands::request,
-            "group answer", GroupCommands::answer);
+    static final List<Command> ALL = List.of(
+            Command.of("group send", PLAIN.required(TEXT, "group", "text"), GroupCommands::send),
+            Command.of("group listen", PLAIN.required(TEXT, "group"), GroupCommands::listen),
+            Command.of("group members", PLAIN.required(TEXT, "group"), GroupCommands::members),
+            Command.of(
+                    "group request",
+                    TIMED.required(TEXT, "group", "text").optional(NUMBER, "nodeId"),
+                    GroupCommands::request),
+            Command.of("group answer", PLAIN.required(TEXT, "group", "text"), GroupCommands::answer));
 
     private GroupCommands() {}
 

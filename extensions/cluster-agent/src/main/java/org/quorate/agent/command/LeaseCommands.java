@@ -1,8 +1,13 @@
 package org.quorate.agent.command;
 
+import static org.quorate.agent.command.Command.PLAIN;
+import static org.quorate.agent.json.JsonShape.Type.FLAG;
+import static org.quorate.agent.json.JsonShape.Type.NUMBER;
+import static org.quorate.agent.json.JsonShape.Type.TEXT;
+
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -12,6 +17,7 @@ import org.quorate.LeaderElection;
 import org.quorate.LockOptions;
 import org.quorate.ServiceAdmin;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.JsonShape;
 import org.quorate.agent.report.LastKnown;
 import org.quorate.agent.report.LeaseReports;
 import org.quorate.agent.socket.AdminException;
@@ -19,21 +25,25 @@ import org.quorate.agent.socket.AdminRequest;
 
 /** The commands {@code lead}, {@code leases} and {@code services}. */
 final class LeaseCommands {
-    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = Map.of(
-            "lead",
-            LeaseCommands::lead,
-            "leases",
-            (node, r) -> r.answer(locks(node), report -> report),
-            "services list",
-            (node, r) -> r.answer(services(node), report -> report),
-            "services reset",
-            change((all, r) -> all.reset(r.text("name"))),
-            "services maintenance",
-            change((all, r) -> all.setMaintenance(r.text("node"), r.body().isTrue("on"))),
-            "services freeze",
-            change((all, r) -> all.freeze(Duration.ofMillis(r.number("millis")))),
-            "services thaw",
-            change((all, r) -> all.thaw()));
+    private static final JsonShape NAMED = PLAIN.required(TEXT, "name");
+    private static final JsonShape LEASE = NAMED.optional(TEXT, "data").optional(FLAG, "atOnce");
+
+    static final List<Command> ALL = List.of(
+            Command.of("lead", LEASE, LeaseCommands::lead),
+            Command.ofAgent("lock", LEASE.required(TEXT, "job").optional(NUMBER, "waitMillis", "atLeastMillis")),
+            Command.report("leases", (node, r) -> r.answer(locks(node), report -> report)),
+            Command.report("services list", (node, r) -> r.answer(services(node), report -> report)),
+            Command.of("services reset", NAMED, change((all, r) -> all.reset(r.text("name")))),
+            Command.of(
+                    "services maintenance",
+                    PLAIN.required(TEXT, "node").expected(FLAG, "on"),
+                    change((all, r) ->
+                            all.setMaintenance(r.text("node"), r.body().isTrue("on")))),
+            Command.of(
+                    "services freeze",
+                    PLAIN.required(NUMBER, "millis"),
+                    change((all, r) -> all.freeze(Duration.ofMillis(r.number("millis"))))),
+            Command.of("services thaw", PLAIN, change((all, r) -> all.thaw())));
 
     private LeaseCommands() {}
 

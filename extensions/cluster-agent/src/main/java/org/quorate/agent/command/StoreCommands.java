@@ -1,13 +1,17 @@
 package org.quorate.agent.command;
 
+import static org.quorate.agent.command.Command.PLAIN;
+import static org.quorate.agent.json.JsonShape.EMPTY;
+import static org.quorate.agent.json.JsonShape.Type.FLAG;
+import static org.quorate.agent.json.JsonShape.Type.NUMBER;
+import static org.quorate.agent.json.JsonShape.Type.TEXT;
+import static org.quorate.agent.json.JsonShape.Type.listOf;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.quorate.ClusterManager;
 import org.quorate.ClusterStore;
@@ -22,6 +26,7 @@ import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
 import org.quorate.Transaction;
 import org.quorate.agent.json.JsonObject;
+import org.quorate.agent.json.JsonShape;
 import org.quorate.agent.report.LastKnown;
 import org.quorate.agent.report.StoreText;
 import org.quorate.agent.socket.AdminException;
@@ -34,23 +39,39 @@ final class StoreCommands {
     /** How long an export waits for the changes that this node does not have yet. */
     private static final Duration EXPORT_WAIT = Duration.ofSeconds(5);
 
-    static final Map<String, BiConsumer<ClusterManager, AdminRequest>> ALL = all();
+    private static final JsonShape PATH = PLAIN.required(TEXT, "path");
+
+    static final List<Command> ALL = List.of(
+            Command.of("store get", PATH.optional(FLAG, "latest"), StoreCommands::get),
+            Command.of("store list", PATH.optional(FLAG, "latest", "recursive"), StoreCommands::list),
+            Command.of(
+                    "store commit",
+                    PLAIN.expected(listOf(StoreCommands::shapeOfStep), "steps"),
+                    (node, r) -> r.answer(store(node).commit(transaction(r)), StoreCommands::json)),
+            Command.of("store watch", PATH.optional(NUMBER, "after"), StoreCommands::watch),
+            Command.report("store status", (node, r) -> r.answer(node.store().status(), StoreCommands::json)),
+            Command.of("store create", PLAIN, (node, r) -> change(node, r, StoreAdmin::create)),
+            Command.of("store continue", PLAIN, (node, r) -> change(node, r, StoreAdmin::continueAlone)),
+            Command.of("store reset", PLAIN, (node, r) -> change(node, r, StoreAdmin::reset)),
+            Command.of("store export", PLAIN.required(TEXT, "file"), StoreCommands::exportTo),
+            Command.of(
+                    "store import",
+                    PLAIN.required(TEXT, "file").expected(TEXT, "to").optional(FLAG, "skipInvalid", "delete"),
+                    StoreCommands::importFrom));
 
     private StoreCommands() {}
 
-    private static Map<String, BiConsumer<ClusterManager, AdminRequest>> all() {
-        Map<String, BiConsumer<ClusterManager, AdminRequest>> all = new TreeMap<>();
-        all.put("store get", StoreCommands::get);
-        all.put("store list", StoreCommands::list);
-        all.put("store commit", (node, r) -> r.answer(store(node).commit(transaction(r)), StoreCommands::json));
-        all.put("store watch", StoreCommands::watch);
-        all.put("store status", (node, r) -> r.answer(node.store().status(), StoreCommands::json));
-        all.put("store create", (node, r) -> change(node, r, StoreAdmin::create));
-        all.put("store continue", (node, r) -> change(node, r, StoreAdmin::continueAlone));
-        all.put("store reset", (node, r) -> change(node, r, StoreAdmin::reset));
-        all.put("store export", StoreCommands::exportTo);
-        all.put("store import", StoreCommands::importFrom);
-        return all;
+    private static JsonShape shapeOfStep(JsonObject step) {
+        JsonShape any = EMPTY.required(TEXT, "step");
+        JsonShape path = any.expected(TEXT, "path");
+        return switch (step.text("step").orElse("")) {
+            case "if-held" -> any.expected(NUMBER, "token").optional(TEXT, "path");
+            case "if-version" -> path.expected(NUMBER, "version");
+            case "put" -> path.optional(TEXT, "text", "base64");
+            case "move" -> path.expected(TEXT, "to");
+            case "if-absent", "create-directory", "delete" -> path;
+            default -> any;
+        };
     }
 
     private static ClusterStore store(ClusterManager node) {

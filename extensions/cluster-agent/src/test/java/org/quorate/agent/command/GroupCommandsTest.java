@@ -23,7 +23,10 @@ class GroupCommandsTest {
     /** The node's first callback can come before {@code joinGroup} has returned. */
     @Test
     void theFirstLineComesBeforeThoseOfCallbacks() throws InterruptedException {
-        Objects.requireNonNull(GroupCommands.ALL.get("group listen")).accept(node(), request());
+        Objects.requireNonNull(AgentCommands.ALL.get("group listen"))
+                .handler()
+                .orElseThrow()
+                .accept(node(), request());
         for (Thread callback : callbacks) callback.join();
         assertThat(kinds).containsExactly("listening", "group");
     }

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +25,7 @@ import org.quorate.agent.socket.Failures;
 import org.quorate.testkit.LoopbackAddress;
 
 /** No slip in a request makes the agent do something else than its sender meant. */
-class RequestShapesTest {
+class CommandTest {
     private static final List<String> REPORTS = List.of(
             "config diff",
             "explain",
@@ -54,7 +59,7 @@ class RequestShapesTest {
             String known = catchThrowable(() -> agent.ask("?")).getMessage().replaceFirst(".* accepts ", "");
             for (String command : known.split(", ", -1)) {
                 if (REPORTS.contains(command)) continue;
-                assertThat(RequestShapes.ALL).containsKey(command);
+                assertThat(AgentCommands.ALL).containsKey(command);
                 JsonObject request = json("{'dryRun':'true'}").put("command", command);
                 assertThat(catchThrowable(() -> agent.ask(request)))
                         .as(command)
@@ -63,6 +68,27 @@ class RequestShapesTest {
                         .isEqualTo(AdminException.INVALID);
             }
         }
+    }
+
+    @Test
+    void theManualHasEachCommandWithFieldsThatItTakes() throws IOException {
+        String table = Files.readString(Path.of("../../docs/agent.md"))
+                .split("\\| `command` \\| Fields .*\n.*\n", 2)[1]
+                .split("\n\n", 2)[0];
+        Map<String, String> fields = table.lines()
+                .map(row -> row.split("\\|", -1))
+                .collect(Collectors.toMap(
+                        row -> row[1].strip().replace("`", ""),
+                        row -> row[2].replaceAll("\\([^)]*\\)|: objects with.*", "")));
+
+        assertThat(fields.keySet())
+                .containsExactlyInAnyOrderElementsOf(AgentCommands.ALL.keySet().stream()
+                        .filter(name -> !name.startsWith("qnetd "))
+                        .toList());
+        fields.forEach((name, cell) -> assertThat(
+                        Pattern.compile("`(\\w+)`").matcher(cell).results().map(found -> found.group(1)))
+                .as(name)
+                .allMatch(AgentCommands.ALL.get(name).shape()::has));
     }
 
     @ParameterizedTest
@@ -86,7 +112,7 @@ class RequestShapesTest {
         create               | {'name':'a','links':[{'address':'b','prot':9}]} | no whole number 'port'
         """)
     void refuses(String command, String request, String message) {
-        assertThatThrownBy(() -> RequestShapes.check(command, json(request)))
+        assertThatThrownBy(() -> AgentCommands.check(command, json(request)))
                 .isInstanceOf(AdminException.class)
                 .hasMessageContaining(message);
     }
@@ -100,6 +126,6 @@ class RequestShapesTest {
         store commit  | {'steps':[{'step':'put','path':'a','bytes':1,'text':'x'},{'step':'if-held','token':1}]}
         """)
     void accepts(String command, String request) {
-        assertThatCode(() -> RequestShapes.check(command, json(request))).doesNotThrowAnyException();
+        assertThatCode(() -> AgentCommands.check(command, json(request))).doesNotThrowAnyException();
     }
 }
