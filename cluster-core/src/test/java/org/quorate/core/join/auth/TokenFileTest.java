@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +20,6 @@ import org.quorate.core.files.DataDirectory;
 /** Tokens are good once, for a time, survive a restart, and are not on disk; nor are passwords. */
 class TokenFileTest {
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
-    private final SecureRandom random = new SecureRandom();
 
     @TempDir
     Path directory;

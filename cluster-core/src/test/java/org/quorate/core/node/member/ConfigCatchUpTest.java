@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -241,7 +240,7 @@ class ConfigCatchUpTest {
 
     private static JoinMember member(Stored cluster) throws IOException {
         Path folder = cluster.folder();
-        SecureRandom random = new SecureRandom();
+
         Disk disk = HostDisk.of(folder);
         return new JoinMember(
                 DataDirectory.at(folder, disk, Clock.systemUTC()),
