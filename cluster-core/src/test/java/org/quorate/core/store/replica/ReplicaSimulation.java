@@ -311,6 +311,7 @@ final class ReplicaSimulation {
             world.settle(5);
         }
         world.settle(25);
+        finishBacklogs();
         for (SimulatedReplica node : world.nodes) check(node);
         boolean isDirect = world.nodes.stream().allMatch(node -> node.allowsDirect);
         if (world.fault != PlantedFault.NONE) return;
@@ -320,6 +321,15 @@ final class ReplicaSimulation {
         world.settle(8);
         for (SimulatedReplica node : world.nodes) check(node);
         checkRest(true);
+    }
+
+    /** A backlog is applied in parts, and {@link ReplicaWorld#settle} has time for only four of them in a second. */
+    private void finishBacklogs() {
+        for (long before = -1; before != appliedByAll(); world.settle(1)) before = appliedByAll();
+    }
+
+    private long appliedByAll() {
+        return world.nodes.stream().mapToLong(node -> node.engine.applied()).sum();
     }
 
     private void checkRest(boolean isDirect) {

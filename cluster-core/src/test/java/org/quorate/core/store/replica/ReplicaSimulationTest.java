@@ -16,6 +16,11 @@ class ReplicaSimulationTest {
         run(1, 400);
     }
 
+    @Test
+    void survivesAHistoryWithALongBacklog() {
+        new ReplicaSimulation(2134671099, PlantedFault.NONE, false).run();
+    }
+
     /**
      * A failure names the seed that {@code -Dquorate.seed} repeats; {@code -Dquorate.store.runs=1} shows all events.
      */
