@@ -55,6 +55,10 @@ final class KnetWire implements NodeWire, KnetOutput {
     private final Consumer<NodeInput> node;
     private final Log log;
     private final KnetEngine knet;
+
+    /** Data brings a link up if its peer has answered within a ping interval and a timeout, and may be a recording. */
+    private final long longGoneNanos;
+
     private final Map<Integer, InetSocketAddress> addresses = new HashMap<>();
     private int numbersToUse;
     private boolean usingNumbers;
@@ -85,6 +89,10 @@ final class KnetWire implements NodeWire, KnetOutput {
             Consumer<NodeInput> node,
             Log log) {
         this.network = network;
+        this.longGoneNanos = settings(config, self).peers().stream()
+                .flatMap(peer -> peer.links().values().stream())
+                .mapToLong(link -> link.pingInterval().plus(link.pingTimeout()).toNanos())
+                .reduce(LONG_GONE_NANOS, Math::max);
         this.self = self;
         this.pathMtu = pathMtu;
         this.numbersToUse = Math.min(numbersToUse, NUMBERS);
@@ -263,7 +271,7 @@ final class KnetWire implements NodeWire, KnetOutput {
 
     @Override
     public void linkChanged(LinkStatus link) {
-        if (link.isUp() && network.absentNanos(link.peer().value()) > LONG_GONE_NANOS)
+        if (link.isUp() && network.absentNanos(link.peer().value()) > longGoneNanos)
             throw new AssertionError(
                     "link " + link.link() + " to node " + link.peer() + " is up, but that node is off");
         log.say("link " + link.link() + " to " + link.peer() + (link.isUp() ? " up: " : " down: ") + link.message());
