@@ -302,7 +302,9 @@ final class Departures {
         String name = source.asked.name();
         Session target = records.session(records.target(name));
         Session own = records.session(session);
-        if (target == null || target.id() != source.failedTarget) source.mustWithdraw = false;
+        if (target == null
+                || target.id() != source.failedTarget
+                || (source.mustWithdraw && leavesAnotherNode(name, records))) source.mustWithdraw = false;
         if (target == null || own == null) {
             // two services that belong together and cannot move must not pull each other back and forth without a rest
             if (source.failures > 0 && group(name, records).stream().allMatch(each -> records.target(each) == 0))
@@ -315,6 +317,14 @@ final class Departures {
         } else if (!isMoveUnderWay && running() < MAX_PARALLEL) {
             depart(nowNanos, source, target, out);
         }
+    }
+
+    /** Whether a service of the group is moving from another node, whose decision a withdrawal could overtake. */
+    private boolean leavesAnotherNode(String name, LeaseRecords records) {
+        return group(name, records).stream().anyMatch(each -> {
+            Claim holder = records.holder(each);
+            return holder != null && holder.id().session() != session && records.target(each) != 0;
+        });
     }
 
     /** A decided attempt sends no more, and a service that is slow to stop or to start must not hold up the others. */

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.sim.SimulationFailure;
 import org.quorate.testkit.Seeds;
 
@@ -22,6 +23,13 @@ class HandoverSimulationTest {
     @Tag("long")
     void keepsItsPromisesInManyHistories() {
         simulate(10_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4025, 4389, 8194, 10_000})
+    void aFailedAttemptDoesNotTakeTheTargetFromAServiceThatLeavesAnotherNode(long seed) {
+        assertThat(new HandoverSimulation(seed, PlantedFault.NONE).run().startsWithoutState)
+                .isZero();
     }
 
     private static void simulate(int byDefault) {
