@@ -23,6 +23,7 @@ import org.quorate.StoreSnapshot;
 import org.quorate.StoreStatus;
 import org.quorate.core.runtime.callback.Callbacks;
 import org.quorate.core.runtime.callback.PendingRequests;
+import org.quorate.core.store.db.MissingSql;
 import org.quorate.core.store.db.TreeFile;
 import org.quorate.core.store.replica.ReplicaInput;
 import org.quorate.core.store.tree.Tree;
@@ -226,12 +227,11 @@ final class ReplicaAdmin implements StoreAdmin {
 
     private static ClusterException explain(Throwable failure) {
         if (failure instanceof ClusterException known) return known;
+        if (failure instanceof NoClassDefFoundError missing) return MissingSql.explain(missing);
         String why;
         if (failure instanceof IOException) why = String.valueOf(failure.getMessage());
         else if (failure instanceof OutOfMemoryError)
             why = "the node's heap is too small for the copy; raise it with -Xmx";
-        else if (failure instanceof NoClassDefFoundError)
-            why = "this Java runtime lacks SQL; add the module java.sql to it";
         else why = "cannot copy the store because of an internal error: " + failure;
         return new ClusterException(Code.STORAGE_FAILED, why, failure);
     }

@@ -14,6 +14,7 @@ import org.quorate.core.files.Roster;
 import org.quorate.core.files.StoredConfig;
 import org.quorate.core.pki.CertificateAuthority;
 import org.quorate.core.pki.Identity;
+import org.quorate.core.pki.LibraryProblem;
 
 /**
  * The key that this node shows, and those that it accepts. Thread-safe.
@@ -53,11 +54,17 @@ final class StreamKeys {
         if (files != null && files.directory.certificates().exist())
             return files.directory.certificates().identity();
         synchronized (this) {
-            if (ofProcess == null) {
-                SecureRandom random = new SecureRandom();
-                ofProcess = CertificateAuthority.selfSigned(CertificateAuthority.newKey(random), Instant.now(), random);
-            }
+            if (ofProcess == null) ofProcess = newIdentity();
             return ofProcess;
+        }
+    }
+
+    private static Identity newIdentity() {
+        SecureRandom random = new SecureRandom();
+        try {
+            return CertificateAuthority.selfSigned(CertificateAuthority.newKey(random), Instant.now(), random);
+        } catch (LinkageError failure) {
+            throw LibraryProblem.of(failure).orElseThrow(() -> failure);
         }
     }
 

@@ -66,7 +66,7 @@ public final class StoreDatabase implements AutoCloseable {
      * may have forgotten something.
      *
      * @throws ClusterException with {@link Code#DATA_DIR_UNUSABLE} if the file cannot be used, or if pmxcfs or a newer
-     *     release has written it; with {@link Code#PROVIDER_MISSING} if the Java runtime has no SQL
+     *     release has written it; with {@link Code#PROVIDER_MISSING} if SQLite or SQL is missing
      */
     public static Opened open(Path directory) {
         Path file = directory.resolve(NAME);
@@ -81,11 +81,7 @@ public final class StoreDatabase implements AutoCloseable {
                     "cannot open " + file + " (" + problem.getMessage() + "); check the disk and the permissions",
                     problem);
         } catch (NoClassDefFoundError missing) {
-            throw new ClusterException(
-                    Code.PROVIDER_MISSING,
-                    "this Java runtime lacks SQL, which the store needs; add the module java.sql to it"
-                            + " (jlink --add-modules java.sql)",
-                    missing);
+            throw MissingSql.explain(missing);
         }
     }
 

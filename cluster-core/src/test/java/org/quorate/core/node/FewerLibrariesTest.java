@@ -1,0 +1,115 @@
+package org.quorate.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ClusterException;
+import org.quorate.ClusterManager;
+import org.quorate.core.system.Futures;
+import org.quorate.testkit.FreePort;
+import org.quorate.testkit.JavaProgram;
+
+/** The smaller sets of dependencies in {@code docs/dependencies.md}, each in a JVM of its own. */
+class FewerLibrariesTest {
+    private static final String SQLITE = "sqlite-jdbc";
+    private static final String BOUNCY_CASTLE = "bouncycastle";
+
+    @TempDir
+    private Path folder;
+
+    /** Starts a node in the way that its first argument names, and uses the store and a lock. */
+    static final class Application {
+        public static void main(String[] args) throws InterruptedException {
+            String way = args[0];
+            Path dataDir = Path.of(args[1]);
+            ClusterManager.Builder builder = ClusterManager.builder();
+            if (way.contains("directory")) builder.dataDir(dataDir);
+            if (way.contains("fixed")) builder.nodeId(1).config(Path.of(args[2]));
+            else builder.nodeName("apple").link(0, "127.0.0.1").createIfAbsent("orchard");
+            try (ClusterManager node = builder.start()) {
+                node.whenReady().join();
+                node.store().put("fruit", "apple").join();
+                node.locks().acquire("harvest").join().close();
+                System.out.println("read "
+                        + node.store().snapshot().get("fruit").orElseThrow().text());
+                if (way.contains("export"))
+                    node.store()
+                            .admin()
+                            .exportTo(dataDir.resolveSibling("copy.db"))
+                            .join();
+            } catch (RuntimeException failed) {
+                if (!(Futures.cause(failed) instanceof ClusterException why)) throw failed;
+                System.out.println(why.code() + ": " + why.getMessage());
+            }
+        }
+    }
+
+    private String run(String way, String... without) throws IOException, InterruptedException {
+        Path key = Files.write(Files.createTempFile(folder, "authkey", ""), new byte[256]);
+        Path conf = Files.writeString(folder.resolve("corosync.conf"), """
+                totem {
+                  version: 2
+                  cluster_name: orchard
+                  secauth: on
+                  keyfile: %s
+                  interface {
+                    linknumber: 0
+                    mcastport: %s
+                  }
+                }
+                nodelist {
+                  node {
+                    name: apple
+                    nodeid: 1
+                    ring0_addr: 127.0.0.1
+                  }
+                }
+                quorum {
+                  provider: corosync_votequorum
+                }
+                """.formatted(key, FreePort.udp()));
+        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> Stream.of(without).noneMatch(entry::contains))
+                .collect(Collectors.joining(File.pathSeparator));
+        return JavaProgram.run(List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        classPath,
+                        Application.class.getName(),
+                        way,
+                        folder.resolve("data").toString(),
+                        conf.toString()))
+                .output();
+    }
+
+    @Test
+    void aFixedNodeWithoutADirectoryNeedsSqliteOnlyForACopy() throws Exception {
+        assertThat(run("fixed, export", SQLITE, BOUNCY_CASTLE))
+                .containsSubsequence("read apple", "PROVIDER_MISSING", "org.xerial:sqlite-jdbc");
+    }
+
+    @Test
+    void aFixedNodeWithADirectoryNeedsNoBouncyCastle() throws Exception {
+        assertThat(run("fixed, directory, export", BOUNCY_CASTLE)).contains("read apple");
+        assertThat(folder.resolve("copy.db")).exists();
+    }
+
+    @Test
+    void aDirectoryWithoutSqliteNamesTheJar() throws Exception {
+        assertThat(run("fixed, directory", SQLITE)).containsSubsequence("PROVIDER_MISSING", "org.xerial:sqlite-jdbc");
+    }
+
+    @Test
+    void aNewClusterWithoutBouncyCastleNamesTheJar() throws Exception {
+        assertThat(run("directory", BOUNCY_CASTLE))
+                .containsSubsequence("PROVIDER_MISSING", "org.bouncycastle:bcprov-jdk18on");
+    }
+}
