@@ -50,7 +50,7 @@ public interface Streams {
     /**
      * Opens a stream to the handler that {@code node} serves under {@code name}. That may be this node. The caller has
      * to close the stream; it is closed for a future that was cancelled or has timed out. After a wait
-     * that has timed out or was interrupted, it is closed unless somebody collects it within three seconds. Never blocks.
+     * that has timed out or was interrupted, it is closed unless it is collected within three seconds. Never blocks.
      *
      * <p>The future fails with a {@link ClusterException}:
      *

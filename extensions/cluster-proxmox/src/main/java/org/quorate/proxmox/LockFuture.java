@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The future of a lock, which notices that its caller has stopped waiting. Such a lock would otherwise be renewed for
- * ever, and keep Proxmox's tools out. With a dependent stage, somebody may still want it. Thread-safe.
+ * ever, and keep Proxmox's tools out. With a dependent stage, it may still be wanted. Thread-safe.
  */
 final class LockFuture extends CompletableFuture<ProxmoxLock> {
     private volatile boolean isGivenUp;

@@ -98,7 +98,7 @@ public interface ProxmoxFiles {
      * Fails like a change, with {@link ClusterException.Code#TIMEOUT} if another holder still has it after {@code wait},
      * and with {@link ClusterException.Code#REFUSED} for the names of Proxmox's HA manager, which begin with {@code ha_}.
      * The lock of a holder that has died is free after 120 s. Cancelling the future withdraws the request.
-     * After a {@code get} that has timed out, the lock is released unless somebody collects it within three seconds.
+     * After a {@code get} that has timed out, the lock is released unless it is collected within three seconds.
      *
      * @param wait zero to one day
      */
