@@ -302,6 +302,7 @@ final class ReplicaSimulation {
                     .anyMatch(note -> note.contains("that were confirmed") || note.contains("is damaged")))
                 throw new AssertionError("node " + node.id + " raises a false alarm: " + node.notes);
         if (!canServe()) return;
+        finishBacklogs();
         for (int i = 0; i < 3 && !world.nodes.stream().allMatch(this::isVoter); i++) {
             for (SimulatedReplica node : world.nodes)
                 if (!isVoter(node)) {
